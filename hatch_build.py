@@ -1,7 +1,5 @@
 """Adds the commit to a distribution, for ``clusterspec --version`` and the reports, and the set-up files to a wheel."""
 
-from __future__ import annotations
-
 import runpy
 import tempfile
 from pathlib import Path

@@ -6,8 +6,6 @@ first-login builds a lab unless it gets one. fleet simulates many clusters from 
 server of its own; snapshot and watch need none.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -4,8 +4,6 @@ CHECKOUT is a clone of github.com/argoproj/argo-cd. Each object in ``resource_cu
 isolation, as by ``check --snapshot``, with the clock set to one hour after its latest timestamp.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

@@ -1,7 +1,5 @@
 """Benchmark a full lab build against a single-node build, and the API outage after a power cut."""
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """Benchmark `clusterspec check` against kubectl on a real API server with 8, 500 and 5,000 pods."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

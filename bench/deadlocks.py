@@ -1,7 +1,5 @@
 """Score the check for bootstrap deadlocks on the public commits in ``deadlocks.toml``."""
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import tempfile

@@ -1,7 +1,5 @@
 """Benchmark `clusterspec decisions` against plain Kustomize and Helm rendering of the same sources."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import resource

@@ -4,8 +4,6 @@ Scenarios that did not run, and artifacts that this machine has not built, keep 
 the machine of the run, while that is idle.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import sys

@@ -6,8 +6,6 @@
 `--inventory` selects another checkout's lab. Creating a suite again replaces the accounts of the same folder.
 """
 
-from __future__ import annotations
-
 import argparse
 import hashlib
 import secrets

@@ -1,7 +1,5 @@
 """Benchmark fleet reporting by simulating nightly runs of many clusters from one recorded run."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import random

@@ -5,8 +5,6 @@ journey has an SSO login in a running lab, which both commands reach through the
 starts a new process and the same Chromium. The commands run alternately, after one warm-up round.
 """
 
-from __future__ import annotations
-
 import argparse
 import getpass
 import os

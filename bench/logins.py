@@ -1,7 +1,5 @@
 """Benchmark browser logins from the internet, and the time from an empty lab to the first login."""
 
-from __future__ import annotations
-
 import argparse
 import statistics
 import sys

@@ -1,7 +1,5 @@
 """How long an alert and a log line take in a running lab, and how many lines of a burst are lost."""
 
-from __future__ import annotations
-
 import argparse
 import secrets
 import time

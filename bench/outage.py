@@ -1,7 +1,5 @@
 """How long a client cannot reach the API after a power cut of the node that holds the VIP."""
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 
 from clusterspec.faults import hosts

@@ -4,8 +4,6 @@ Two show ``clusterspec check --snapshot example``. The third shows the report of
 ``make bootstrap``.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import io

@@ -6,8 +6,6 @@ does. OUT must not exist. Reports are copied rather than rendered again, and pru
 
 # ruff: noqa: T201 - a command prints
 
-from __future__ import annotations
-
 import argparse
 from datetime import UTC, datetime, timedelta
 from itertools import cycle

@@ -7,8 +7,6 @@ lab's pins file (expected results), the scenarios that the variant adds, and the
 ``clusterspec report fleet --roadmap`` counts saved runs by the same rules.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

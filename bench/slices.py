@@ -3,8 +3,6 @@
 It needs root. bench/README.md describes the method and the folder INPUTS. A result that exists is kept.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import re

@@ -1,7 +1,5 @@
 """Benchmark `clusterspec check --snapshot` with 50,000 pods, as kubectl output and as a snapshot."""
 
-from __future__ import annotations
-
 import argparse
 import json
 import sys

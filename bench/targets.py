@@ -8,8 +8,6 @@
 the same target in fresh clones of both, with empty caches, and include the set-up.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import re

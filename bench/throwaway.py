@@ -3,8 +3,6 @@
 It starts the Docker engine of `make proof-variants NAME=throwaway`, and needs root.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import tempfile

@@ -3,8 +3,6 @@
 A PowerDNS server on loopback serves the zone.
 """
 
-from __future__ import annotations
-
 import argparse
 import socket
 import subprocess

@@ -1,7 +1,5 @@
 """``python -m bench.upgrades``: run ``--upgrade-from`` on harmful and harmless pull requests. Needs root."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from itertools import groupby

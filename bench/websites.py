@@ -4,8 +4,6 @@ For each name both resolve it at the public resolver, connect through the VPS, v
 HTTP 200. Ingresses in a running lab publish the names.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

@@ -8,8 +8,6 @@ pytest's own rules therefore decide which definition overrides which, whether or
   step is loaded when that step is collected (`runner._on_demand`).
 """
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import sys

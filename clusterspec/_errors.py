@@ -1,7 +1,5 @@
 """Defines `UserError` outside `inventory`, so that a command without an inventory need not import its models."""
 
-from __future__ import annotations
-
 
 class UserError(Exception):
     """An error that the user can correct; it is printed without a traceback.

@@ -1,7 +1,5 @@
 """Runs Git to query a local checkout."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Parse JSON from servers, pods and programs with a depth limit, so that no input can exhaust the stack."""
 
-from __future__ import annotations
-
 import json
 from typing import Any, cast
 

@@ -4,8 +4,6 @@ A module with a hook, an autouse fixture or a parametrized fixture affects every
 therefore imported at start-up.
 """
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import json

@@ -1,7 +1,5 @@
 """Parses durations like "1h30m" from Go, Kubernetes, Prometheus and users. `text.format_duration` formats them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Detects missing optional dependencies (extras) and explains how to install them."""
 
-from __future__ import annotations
-
 import importlib.util
 from collections.abc import Mapping
 

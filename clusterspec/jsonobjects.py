@@ -4,8 +4,6 @@
 type. `mapping_or_empty`, `list_or_empty` and `filter_mappings` also tolerate values of the wrong type.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from types import UnionType

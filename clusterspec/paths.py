@@ -3,8 +3,6 @@
 The data is at the top level of a checkout, and inside the package in a wheel. `ROOT` is that folder in both.
 """
 
-from __future__ import annotations
-
 import functools
 import os
 from pathlib import Path

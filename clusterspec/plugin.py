@@ -5,8 +5,6 @@ The plugin has no entry point, because it rejects some options and changes PATH,
 PYTEST_DONT_REWRITE: it has no assertion, and may be imported before pytest registers it.
 """
 
-from __future__ import annotations
-
 import importlib
 import sys
 from collections.abc import Iterable

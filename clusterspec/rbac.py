@@ -5,8 +5,6 @@
 A permission (called a "right" in the API) is a string such as "list pods"; `Permission.of` parses it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from configparser import ConfigParser
 from io import StringIO

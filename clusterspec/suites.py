@@ -4,8 +4,6 @@ A user's suite is usually next to the inventory. This module imports only the st
 shell completion need it.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fnmatch
 import os

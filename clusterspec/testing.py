@@ -6,8 +6,6 @@ docs/your-scenarios.md.
 """
 # ruff: noqa: E402
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Text helpers for reports and messages: escaping, truncation, and formatting of times and sizes."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

@@ -1,14 +1,10 @@
 """Reads user-written text and TOML files in any common encoding, with limits on size and nesting."""
 
-from __future__ import annotations
-
 import codecs
 import re
 import tomllib
-from typing import TYPE_CHECKING, Any, cast
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from pathlib import Path
+from typing import Any, cast
 
 _MIB = 2**20
 MAX_FILE_BYTES = _MIB

@@ -1,7 +1,5 @@
 """The target of scenarios that only use an application: it has the inventory and its vantage points, but no cluster."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import NoReturn
 

@@ -4,8 +4,6 @@ A canary is test data whose survival later runs check. Its record has two copies
 ConfigMap that every machine testing the cluster shares, and a state file that survives a rebuild of the cluster.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

@@ -5,8 +5,6 @@ namespace) must match ``cluster.identity`` in the inventory. The lab is exempt.
 """
 # ruff: noqa: PLC0415 - slow imports wait until they are needed
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path

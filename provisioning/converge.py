@@ -5,8 +5,6 @@ and then polls its gate. Supervised processes are checked during polling, so tha
 once instead of after the gate's timeout.
 """
 
-from __future__ import annotations
-
 import contextlib
 import difflib
 import math

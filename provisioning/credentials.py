@@ -4,8 +4,6 @@ A credential comes from a file, an environment variable, a command or a Kubernet
 demand.
 """
 
-from __future__ import annotations
-
 import os
 from base64 import b64decode
 from collections.abc import Callable, Mapping, Sequence

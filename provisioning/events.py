@@ -1,7 +1,5 @@
 """The progress events of a cluster build, their listeners, and the event log file."""
 
-from __future__ import annotations
-
 import dataclasses
 import itertools
 import json

@@ -3,8 +3,6 @@
 The inventory can record the cluster's identity so that the wrong cluster is never tested.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from typing import NoReturn
 

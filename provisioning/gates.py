@@ -4,8 +4,6 @@ Gates detect that a provisioning step is complete, that an injected fault has ta
 healthy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from operator import not_

@@ -3,8 +3,6 @@
 Git runs at `vantage`, which must share this machine's file system.
 """
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable, Generator, Mapping
 from contextlib import ExitStack, contextmanager

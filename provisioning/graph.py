@@ -3,8 +3,6 @@
 ``converge.py`` runs the units, after the whole graph has been validated.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass

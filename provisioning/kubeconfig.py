@@ -1,7 +1,5 @@
 """Find and load kubeconfig files as kubectl does, and register their secrets for redaction before any request."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

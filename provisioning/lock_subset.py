@@ -5,8 +5,6 @@
 A level selects how much is installed: "minimal" is for the minimal lab, and "unit" is for the unit tests.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 import tomllib

@@ -1,7 +1,5 @@
 """Powers the nodes of an existing cluster on and off with user-defined commands."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.inventory import Inventory, PowerCommands

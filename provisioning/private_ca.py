@@ -1,7 +1,5 @@
 """Trust a private CA, in addition to the system's CAs, in this process and its child processes."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Generator
 from pathlib import Path

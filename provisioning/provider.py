@@ -3,8 +3,6 @@
 A provider attaches to an existing cluster, builds the lab, or rebuilds a user's cluster first.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 Paths and responses follow `PVE/API2/Qemu.pm` (qemu-server 9.2) and `PVE/API2/Tasks.pm` (pve-manager).
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Each new secret is announced to the listeners in the `sent` module, so that reports can redact its value.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import hmac

@@ -3,8 +3,6 @@
 Used by scenarios, fault injection and the lab's gates.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache
 from pathlib import Path

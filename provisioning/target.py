@@ -1,7 +1,5 @@
 """The connection details and controls of a running cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path

@@ -3,8 +3,6 @@
 Exit status: 0 green, 1 red, 2 no readable run.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 

@@ -1,7 +1,5 @@
 """The verdict of ``clusterspec verify``, which a run's report shows in place of its own."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.reports.digest import Digest, DigestEntry

@@ -1,7 +1,5 @@
 """Finds the step that decided a scenario's verdict."""
 
-from __future__ import annotations
-
 from clusterspec.reports.model import Scenario, Step, Verdict
 
 

@@ -1,7 +1,5 @@
 """Builds the rows with which the HTML report begins: one for each scenario that failed or is unknown."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from itertools import zip_longest

@@ -4,8 +4,6 @@ A run replaces the report before it contacts the cluster, so that a killed run l
 refused is known only after that contact.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Separates a cause's message from the log lines and notes that are shown below it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 

@@ -1,7 +1,5 @@
 """Recognizes logged errors that a passing negative test, such as a forged login, has provoked."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

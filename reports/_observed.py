@@ -1,7 +1,5 @@
 """Formats a step's observed value as a sentence."""
 
-from __future__ import annotations
-
 import re
 
 _VALUE = re.compile(r"""\S+$|\d\S* \w+$|HTTP \d{3}\b|the (?:alert|message) “|["“'\[{]""")

@@ -1,7 +1,5 @@
 """The layout of a failure in the browser, which the terminal and the report share with watch mode."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterspec.reports._failed_step import find_failed_step

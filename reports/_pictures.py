@@ -1,7 +1,5 @@
 """Embeds screenshots in the HTML report, within size limits of their own so that logs cannot displace them."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterable
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Recognizes the causes that belong in one entry of the output, and combines them. All functions are pure."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ Scenarios name an application by its host, its OIDC client or its name in the in
 stages of the login.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from urllib.parse import urlsplit

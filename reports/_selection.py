@@ -1,7 +1,5 @@
 """Describes the scenarios that a run did not select."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

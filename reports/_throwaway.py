@@ -1,7 +1,5 @@
 """The parts of a verdict that only a throwaway run has."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

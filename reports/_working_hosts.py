@@ -1,7 +1,5 @@
 """Keeps a host that passed one of the user's scenarios from being reported as down."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import replace

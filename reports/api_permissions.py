@@ -1,7 +1,5 @@
 """Parses the API permissions recorded for a scenario and maps each to the RBAC role that grants it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

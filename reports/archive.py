@@ -6,8 +6,6 @@ a scenario started failing, and for the run in which that scenario last passed. 
 and for the last 100.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import shutil

@@ -1,7 +1,5 @@
 """Stores a scenario's attachments in the run folder, redacted and limited in size."""
 
-from __future__ import annotations
-
 import itertools
 import json
 import re

@@ -3,8 +3,6 @@
 The table has one row for each PVC or database.
 """
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.reports.model import Run, Verdict

@@ -1,7 +1,5 @@
 """The short form of a result, for programs and coding agents. Its schema is ``brief.schema.json``."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -3,8 +3,6 @@
 Each element of the dependency path is a `Link` in memory and a `Hop` in the record.
 """
 
-from __future__ import annotations
-
 import re
 from typing import cast
 

@@ -3,8 +3,6 @@
 Parameters named ``then`` belong to the earlier run, and those named ``now`` to the later run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 

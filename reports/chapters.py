@@ -1,7 +1,5 @@
 """Titles and display order of the specification's categories, which run records call chapters."""
 
-from __future__ import annotations
-
 TITLES = {
     "bootstrap": "Bootstrap",
     "nodes": "Nodes",

@@ -3,8 +3,6 @@
 One unit on the x axis is one run.
 """
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Sequence
 from dataclasses import dataclass

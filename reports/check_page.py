@@ -1,7 +1,5 @@
 """Renders the HTML report of ``clusterspec check``: the problems found and the state of each application."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

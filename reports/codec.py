@@ -1,7 +1,5 @@
 """Converts the records of ``reports.model`` to JSON values and back."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import math

@@ -1,7 +1,5 @@
 """Formats a table as text that fits the terminal."""
 
-from __future__ import annotations
-
 import re
 import textwrap
 from collections.abc import Iterator, Mapping, Sequence

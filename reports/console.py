@@ -1,7 +1,5 @@
 """Formats a command's results as text: coloured and wrapped on a terminal, plain in a pipe."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

@@ -4,8 +4,6 @@ Outages that affect users come first, then the other causes by severity, scenari
 warnings, unchecked objects, and finally the pass counts.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -1,7 +1,5 @@
 """Renders ``fleet.html``, an overview of all clusters whose runs share a folder, failing clusters first."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Condenses long lists of findings: counts them by reason, groups similar ones, and samples each reason."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Keeps saved runs out of Git: they quote logs, and the working folder often is the cluster's repository."""
 
-from __future__ import annotations
-
 import subprocess
 from contextlib import suppress
 from pathlib import Path

@@ -3,8 +3,6 @@
 Graphviz is not used because a workstation may not have it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 

@@ -9,8 +9,6 @@ JSON values that many runs share are stored once in the ``texts`` table. Four co
 scenario) and ``durations`` follow the order of ``specification``.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import sqlite3

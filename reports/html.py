@@ -1,7 +1,5 @@
 """Renders ``index.html``, the report of a finished run, as one self-contained page that works offline."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -8,8 +8,6 @@ test case of its own, so that no CI server shows an interrupted run as passed.
 # junitparser annotates only some of its parameters.
 # pyright: basic
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from junitparser import Error, Failure, JUnitXml, Properties, Property, Skipped, TestCase, TestSuite

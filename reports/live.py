@@ -4,8 +4,6 @@
 a minute.
 """
 
-from __future__ import annotations
-
 import contextlib
 import threading
 import time

@@ -3,8 +3,6 @@
 A shard is a separate run of a subset of the scenarios.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import replace

@@ -11,8 +11,6 @@ The record holds observations, not conclusions: a scenario tagged ``planned`` wh
 ``pass``, and ``reports.run_evaluation`` decides what that means.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import Enum

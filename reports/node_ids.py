@@ -1,7 +1,5 @@
 """Translates the pytest node ids in early releases' runs to current scenario ids, for the history."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from functools import cache

@@ -1,7 +1,5 @@
 """Loads the Jinja templates, stylesheets and scripts of the HTML reports, and registers the template filters."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import re

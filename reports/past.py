@@ -1,7 +1,5 @@
 """Summaries of earlier runs, parsed from their ``results.json`` for the history."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any

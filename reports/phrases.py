@@ -5,8 +5,6 @@ to a template. All values come from the run record, which contains no secrets. A
 record lacks its value.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

@@ -3,8 +3,6 @@
 Pins make a run fail when a scenario silently stops running.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Evaluates a run and writes its report files to the run's folder and, for the newest run, to ``out``."""
 
-from __future__ import annotations
-
 import contextlib
 import html as escaping
 from collections.abc import Callable, Iterable

@@ -11,8 +11,6 @@ Each scenario and each other field of the run (the "header") is redacted, encode
 then cached. A new secret changes the redactor's ``generation``, and the parts that may contain it are redacted again.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json

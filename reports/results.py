@@ -3,8 +3,6 @@
 The JSON keys are a stable interface, and the schema describes each of them.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -8,8 +8,6 @@ passed. A failed scenario always counts. A pass against a canned response, which
 proves nothing. A scenario is "pinned to run" if the file of expected results requires it to run.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace

@@ -12,8 +12,6 @@ groups. Several passes then merge groups that describe the same failure, in this
 6. Causes that differ only in their object become one group.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -16,8 +16,6 @@ pins file names, or only by findings that the user lists in ``[[accepted]]``. Kn
 as neither green nor red.
 """
 
-from __future__ import annotations
-
 import difflib
 from collections import Counter
 from collections.abc import Iterable, Iterator, Mapping, Sequence

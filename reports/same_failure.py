@@ -4,8 +4,6 @@ The report merges such causes into one problem. Two cases are covered: failures 
 certificate, and the same failure on every node.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from clusterspec.findings.ref import Ref

@@ -6,8 +6,6 @@ suppressions, so files written by ``--sarif`` omit waived findings.
 Source: OASIS, Static Analysis Results Interchange Format 2.1.0.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """The result of one scenario, shared by the run evaluation and the comparison with the expected results."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.reports.model import RED, Scenario, Verdict

@@ -1,7 +1,5 @@
 """Limits the size of a JSON result for coding agents: groups equal findings, shortens lists, and counts omissions."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Mapping, Sequence

@@ -3,8 +3,6 @@
 Generic phrases in the Gherkin text, such as "the API VIP", are replaced with the cluster's actual values.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from itertools import groupby

@@ -3,8 +3,6 @@
 Neither contains evidence, scenario names or addresses. During a run, they show the previous run.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Also defines `StepFailed`, the fallback rule for a failed step that does not name a rule of its own.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterspec import text

@@ -14,8 +14,6 @@ Older runs keep only ``results.json`` (``reports.archive``).
 Run ids sort by time.
 """
 
-from __future__ import annotations
-
 import contextlib
 import re
 import secrets

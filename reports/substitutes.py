@@ -5,8 +5,6 @@ that it involves. The absence of a substitute proves nothing: a product counts a
 A line's "basis" is the weakest `EvidenceKind` of its products or, if it lists none, of the substitutes for its parts.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import dataclass

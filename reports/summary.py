@@ -3,8 +3,6 @@
 The text says which hosts are down, which object is broken, why, and how to fix it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec import text

@@ -1,7 +1,5 @@
 """Formats the difference between two runs, and the failure history of a scenario, for the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from typing import Any
 

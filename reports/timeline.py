@@ -4,8 +4,6 @@ The chart has a band for each layer, a lane for each unit and a bar for each pha
 build's wall-clock time.
 """
 
-from __future__ import annotations
-
 import math
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Analyses a scenario's history: how long it has been failing, and whether it regressed or is flapping."""
 
-from __future__ import annotations
-
 import itertools
 import math
 from collections.abc import Iterable, Sequence

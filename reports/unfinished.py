@@ -4,8 +4,6 @@ The page is rewritten every few seconds, so it omits history and evidence and sh
 It uses the same anchors as the final page.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace

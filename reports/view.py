@@ -4,8 +4,6 @@ Reading evidence from the run's folder is the only I/O here. A ``story`` is a sc
 and a ``strip`` is a bar chart of past verdicts.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from collections import Counter

@@ -4,8 +4,6 @@ In each place, a scenario's result comes from the newest run that includes it. A
 failure nor discards a pass.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Starts a virtual X display for tests of a visible browser."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """``python -m nightly`` with the specification and the fake target of a test: python -m tests.nights ROOT ARGUMENTS."""
 
-from __future__ import annotations
-
 import importlib
 import os
 import subprocess

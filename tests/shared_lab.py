@@ -4,8 +4,6 @@ A lab that runs and is healthy is used and left running. Otherwise one is built 
 together, and removed at the end.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import json

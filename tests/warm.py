@@ -5,8 +5,6 @@ own in every other respect. So are pytest's workers and the runs of a night, whi
 what a command imports needs ``subprocess``.
 """
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import functools

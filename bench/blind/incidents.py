@@ -1,7 +1,5 @@
 """Load the benchmark's incidents. Their ground truth is model-labelled and was fixed before any run."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

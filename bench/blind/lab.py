@@ -1,7 +1,5 @@
 """Inject incidents into the running lab and remove them. A journal allows cleanup after a killed run."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 import os

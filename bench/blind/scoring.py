@@ -4,8 +4,6 @@ Several incidents share a run. For each one, `_is_related` selects the reported 
 compares each cause with the expected object and reason, and `_combine_grades` reduces the grades to one `Score`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Witnesses, scripts that use none of our code, confirm the effect of each commit.
 that contradicts the expected effect is reported as an error.
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import shutil

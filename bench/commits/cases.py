@@ -1,7 +1,5 @@
 """Load the benchmark's commits from ``cases/``, and select and order them for a run."""
 
-from __future__ import annotations
-
 import random
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The platform is the lab's own branch. The shop (a small web application) and the
 apply, as in a suspended Kustomization) are further branches, each with a namespace.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Store the result of each push, and summarise the results in a table."""
 
-from __future__ import annotations
-
 import json
 import statistics
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -5,8 +5,6 @@ headline, blame the commit named after each fault, and print only revert command
 It must print every such command, and call nothing resolved that still fails.
 """
 
-from __future__ import annotations
-
 import json
 import shlex
 import tempfile

@@ -4,8 +4,6 @@ The effect is confirmed by journeys: commands of journeys.sh that use an applica
 is the journey that its commit must break or, if the commit is not harmful, must leave working.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import signal

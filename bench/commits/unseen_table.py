@@ -1,7 +1,5 @@
 """Score the unseen cases. A case that its witness contradicts stays in the denominator."""
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Iterator, Sequence
 

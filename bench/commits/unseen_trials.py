@@ -5,8 +5,6 @@ and `REFERENCE` (another clusterspec checkout, to compare times). Each mode has 
 findings. After a revert or a wrong verdict, the folders are reset and a new baseline run is recorded.
 """
 
-from __future__ import annotations
-
 import shutil
 import sys
 import tomllib

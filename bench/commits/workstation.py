@@ -1,7 +1,5 @@
 """Run kubectl and witnesses on the lab workstation, and time Flux, independently of our own checks."""
 
-from __future__ import annotations
-
 import json
 import os
 import tempfile

@@ -3,8 +3,6 @@
 With ``--record``, record the running lab instead. A miss lowers the score but is not an error.
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

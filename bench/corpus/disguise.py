@@ -3,8 +3,6 @@
 Fake values start with `MARK`, so that `leaks` can recognise them without access to the lab.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import os

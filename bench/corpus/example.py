@@ -3,8 +3,6 @@
 The snapshot is part of a lab recording. Nothing is added, and only the applications' random names are replaced.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 

@@ -1,7 +1,5 @@
 """Detection and false-alarm statistics for the whole corpus and for each rule."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -8,8 +8,6 @@ The notes:
     before: the applications' objects while they were healthy, in the shape of `Recording.lists`.
 """
 
-from __future__ import annotations
-
 import threading
 import time
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Records a cluster: every kind that can be listed, and the logs of all containers."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator
 from concurrent.futures import ThreadPoolExecutor

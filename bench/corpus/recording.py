@@ -1,7 +1,5 @@
 """Cluster recordings and their file format."""
 
-from __future__ import annotations
-
 import json
 import lzma
 import re

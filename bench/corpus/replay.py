@@ -1,7 +1,5 @@
 """An API that responds from a recording, so that `health.capture_snapshot` runs the real collector on it."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

@@ -1,7 +1,5 @@
 """Replays recordings, and compares the findings with the ground truth of their incidents."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal

@@ -3,8 +3,6 @@
 Usage, in a network namespace of its own: python -m bench.recordings NAME FOLDER [--rehearse]
 """
 
-from __future__ import annotations
-
 import argparse
 import json
 import os

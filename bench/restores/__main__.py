@@ -3,8 +3,6 @@
 The restored marker data is compared with the rows of `clusterspec backups`. Exits with 1 if a target is missed.
 """
 
-from __future__ import annotations
-
 import argparse
 import subprocess
 import sys

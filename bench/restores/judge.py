@@ -4,8 +4,6 @@ Like an operator, this module has only the backup tool's objects and the current
 they refer to. Markers are read from new volumes, never from the originals.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import re

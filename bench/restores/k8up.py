@@ -1,7 +1,5 @@
 """K8up backup test cases. Each backup has one Job, because two would race to create the repository."""
 
-from __future__ import annotations
-
 from uuid import uuid4
 
 from bench.restores.kubectl import Object, is_true, name_of, wait

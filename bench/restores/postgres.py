@@ -1,7 +1,5 @@
 """CloudNativePG backup test cases with the barman-cloud plugin. Each has one single-instance database."""
 
-from __future__ import annotations
-
 from bench.restores.kubectl import Kubectl, Object, at, is_true, wait
 from bench.restores.site import KEYS, LOCAL, Site
 from bench.restores.story import Story, StoryScript, daily_schedule

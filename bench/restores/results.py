@@ -1,7 +1,5 @@
 """Save and score the results of the restore benchmark. No lab is needed."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

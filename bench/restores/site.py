@@ -1,7 +1,5 @@
 """Shared setup and cleanup of the restore benchmark: images, object store and StorageClasses."""
 
-from __future__ import annotations
-
 import base64
 import shlex
 from collections.abc import Sequence

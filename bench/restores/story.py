@@ -3,8 +3,6 @@
 A story has no expected result: a real restore decides (see `judge`).
 """
 
-from __future__ import annotations
-
 import random
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Velero test cases, using file system backup through the node agent."""
 
-from __future__ import annotations
-
 import json
 import time
 

@@ -4,8 +4,6 @@ A clean-up stops at its first step that fails. A step is therefore bound to the 
 word, or if it continues from such a step on a page that is still about that data.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace

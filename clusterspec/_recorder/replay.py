@@ -1,7 +1,5 @@
 """Runs a plan once with the library's own steps, compares it with the recording, and repairs what differs."""
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Callable, Iterator, Sequence
 from contextlib import suppress

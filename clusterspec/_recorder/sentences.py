@@ -1,7 +1,5 @@
 """Formats recorded actions as Gherkin steps, escaping their arguments and replacing secrets with credentials."""
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Collection

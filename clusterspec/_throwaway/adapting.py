@@ -4,8 +4,6 @@ The node gets the labels that the workloads select. A constraint that no label c
 node, is removed from the copy instead.
 """
 
-from __future__ import annotations
-
 import platform
 import re
 from collections.abc import Collection, Iterable, Iterator

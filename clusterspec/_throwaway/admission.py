@@ -5,8 +5,6 @@ would block everything that waits for its workload. The webhook therefore admits
 validating call denies the pod if another webhook has added such access afterwards.
 """
 
-from __future__ import annotations
-
 import base64
 import copy
 import json

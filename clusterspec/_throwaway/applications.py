@@ -5,8 +5,6 @@ holds several products, such as "apps", is split by folder or file. Objects that
 issuers and Namespaces, are "shared".
 """
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

@@ -3,8 +3,6 @@
 Remote charts are never fetched, but this one only copies its values into manifests.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Explain a blocked bootstrap with the diagnosis that `clusterspec check` uses."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

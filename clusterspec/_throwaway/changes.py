@@ -4,8 +4,6 @@
 manifest. To find those, `record_lost_objects` compares each new render with the original, and `complete` the last one.
 """
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator

@@ -1,7 +1,5 @@
 """Read the containers of a new cluster: whether they run, how long they must run, and which Services they need."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

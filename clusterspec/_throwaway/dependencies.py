@@ -1,7 +1,5 @@
 """Stop Flux from waiting for objects that the copy does not deploy."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from functools import partial

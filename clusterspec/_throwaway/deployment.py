@@ -1,7 +1,5 @@
 """Determine what a bootstrap of the repository deploys, and from which root."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Draft the `[throwaway]` table from the repository alone, and summarize what can run."""
 
-from __future__ import annotations
-
 import re
 import tempfile
 import textwrap

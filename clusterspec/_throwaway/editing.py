@@ -1,7 +1,5 @@
 """Edit rendered objects by changing the source files that define them."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

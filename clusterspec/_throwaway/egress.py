@@ -4,8 +4,6 @@ Nothing reaches a private network. With `throwaway.internet`, only the nodes and
 reach the whole internet. The hostnames of that setting are resolved once, and CoreDNS then gives pods those addresses.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections import defaultdict

@@ -1,7 +1,5 @@
 """Create the cluster with kind or with the user's command, and run commands on kind's nodes."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shutil

@@ -1,7 +1,5 @@
 """Find the controller that serves each Ingress and Gateway, or the classes that a substitute must serve."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from typing import Any

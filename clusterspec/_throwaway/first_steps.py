@@ -4,8 +4,6 @@ Charts are downloaded and rendered before the cluster exists. A step gets the sa
 objects. No script or hook of the repository runs unless the settings list it as a command.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Read the version and the settings of Flux from a FluxInstance, its Helm values, or Terraform's Flux provider."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

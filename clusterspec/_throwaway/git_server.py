@@ -5,8 +5,6 @@ The server is a separate program, because it outlives a run with ``--keep``.
 It prints its port, and exits when the repository is removed, or when its input closes and the cluster is not kept.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 import os

@@ -1,7 +1,5 @@
 """Render and apply the manifests that install Flux or Argo CD, and the charts that come before them."""
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile

@@ -1,7 +1,5 @@
 """Omit or trim the objects that access systems outside the cluster, unless `throwaway.accept` lists them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from typing import Any

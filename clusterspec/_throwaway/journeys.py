@@ -1,7 +1,5 @@
 """Relate the user's features to applications, by the hostnames and the names in their steps."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 from pathlib import Path

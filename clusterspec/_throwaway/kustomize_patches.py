@@ -1,7 +1,5 @@
 """Keep Kustomize patches in step with the manifests that the copy changes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Collection, Mapping
 from copy import deepcopy

@@ -1,7 +1,5 @@
 """Keep the copy's changes from falsifying the verdict: find the faults that they hide, and those that they cause."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -4,8 +4,6 @@
 still lack their credentials and, with kind, the route to private networks.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from fnmatch import fnmatchcase

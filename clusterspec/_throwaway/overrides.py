@@ -1,7 +1,5 @@
 """Apply the user's `skip` and `patches` to the copy."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Collection, Mapping
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Generate the values that replace a repository's secrets, and the test CA."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 import secrets

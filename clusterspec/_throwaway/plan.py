@@ -4,8 +4,6 @@ The working tree is copied, and `Rewriter` edits the copy so that it cannot affe
 operator would apply by hand, the root objects and some Secrets, and lists how the copy differs from the repository.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Collection, Iterator, Mapping

@@ -4,8 +4,6 @@ The bootstrap model supplies the references that can block an object. Those that
 application does not work, are added from the names in its manifest: a database's address, an issuer in an annotation.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Iterator

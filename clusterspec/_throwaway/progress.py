@@ -5,8 +5,6 @@ starting container logs a new line. Without progress, a bootstrap is blocked onc
 its own timeout, and every failed operation has been retried since the last object became ready.
 """
 
-from __future__ import annotations
-
 import contextlib
 import math
 import re

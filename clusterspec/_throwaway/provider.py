@@ -5,8 +5,6 @@ installs Flux or Argo CD, applies the root objects, and waits until all objects 
 Last, it writes the file "identity", which tells later calls and worker processes that the cluster exists.
 """
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import json

@@ -4,8 +4,6 @@ The generated objects become files of the copy, so they are rewritten like any o
 ResourceSet becomes a Kustomization that depends on the previous one. A first, empty one waits for `dependsOn`.
 """
 
-from __future__ import annotations
-
 import contextlib
 import tempfile
 from collections import Counter

@@ -1,7 +1,5 @@
 """Protect this machine and the outside from the cluster's workloads, and report what that has cost them."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import json

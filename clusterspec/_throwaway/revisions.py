@@ -4,8 +4,6 @@ A "part" is an application, or an object that belongs to none. Both copies get t
 also gets what the other needs, so that the upgrade creates and prunes only what it would in production.
 """
 
-from __future__ import annotations
-
 import copy
 import filecmp
 from collections.abc import Collection, Iterable, Iterator, Mapping

@@ -4,8 +4,6 @@ An overlay can add to an object what its manifest lacks. The copy is therefore r
 edits it, and objects that still reach external systems are left out.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import partial

@@ -1,7 +1,5 @@
 """Send every request of a scenario to the ingress of the throwaway cluster, without any DNS lookup."""
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import re

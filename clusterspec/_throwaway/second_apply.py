@@ -1,7 +1,5 @@
 """Find the objects that the GitOps controller changes when it applies the same commit again."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec._throwaway import states

@@ -1,7 +1,5 @@
 """Replace Sealed Secrets, external secret stores and ACME issuers by equivalents that need nothing outside."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re

@@ -4,8 +4,6 @@ Kustomizations and Applications keep their `dependsOn` and their sync waves. One
 wait for is deployed without its content, so the selection never improves on the repository's order.
 """
 
-from __future__ import annotations
-
 import difflib
 from collections import deque
 from collections.abc import Collection, Iterator, Mapping

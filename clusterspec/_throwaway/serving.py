@@ -1,7 +1,5 @@
 """Commit the copy of the repository, and serve it to the cluster over Git's HTTP protocol."""
 
-from __future__ import annotations
-
 import contextlib
 import secrets
 import socket

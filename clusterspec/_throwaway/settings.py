@@ -1,7 +1,5 @@
 """Derive the inventory of a throwaway run from the one that describes production."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Turn the SOPS files in the copy of a repository into plain files with test values, without decrypting anything."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """Make Flux and Argo CD in a throwaway cluster fetch the rewritten copy of the repository instead of the original."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Read the readiness of the objects of a cluster that is being bootstrapped, with the code of `check` and `verify`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, field, replace

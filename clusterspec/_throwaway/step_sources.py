@@ -1,7 +1,5 @@
 """Find in the repository what installs the controller, and the steps that come before it."""
 
-from __future__ import annotations
-
 import json
 import posixpath
 import re

@@ -1,7 +1,5 @@
 """Serve the routes of a repository with Traefik, when its own ingress or Gateway controller cannot run."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any

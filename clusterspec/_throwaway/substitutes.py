@@ -1,7 +1,5 @@
 """Give the cluster what the plan counts on: node labels, volumes that behave like the originals, and an ingress."""
 
-from __future__ import annotations
-
 import contextlib
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Provide what a real cluster gets from its environment: DNS records, load balancer addresses and initial Secrets."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterable, Iterator, Mapping
 from http import HTTPStatus

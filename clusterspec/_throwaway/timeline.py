@@ -1,7 +1,5 @@
 """Watch a bootstrap, and report its phases and its result to the run's timeline."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Callable, Generator

@@ -4,8 +4,6 @@ Senders such as alert receivers are deleted, network volumes become local, and a
 `_trim_*` generator edits its argument in place, and yields a label such as "webhook URL" for each removal.
 """
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import json

@@ -5,8 +5,6 @@ prediction, the run records the failure and installs the CRDs by hand, as an ope
 stays red, but the same run also tests the applications.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass, field
 

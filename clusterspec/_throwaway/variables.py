@@ -3,8 +3,6 @@
 Without them, the plan would not know the hostnames and StorageClasses, and Flux would substitute empty strings.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection

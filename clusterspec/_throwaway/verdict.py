@@ -3,8 +3,6 @@
 Scenarios may run in other processes than the bootstrap, so the results are files in the workspace.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Collection, Iterable, Iterator
 from dataclasses import dataclass, replace

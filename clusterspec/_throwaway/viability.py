@@ -1,7 +1,5 @@
 """Simulate the rewritten copy: find what cannot run because something else is left out, and what else is missing."""
 
-from __future__ import annotations
-
 import json
 from collections import defaultdict
 from collections.abc import Collection, Iterator

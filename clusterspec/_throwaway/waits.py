@@ -1,7 +1,5 @@
 """Determine which objects of an unfinished bootstrap wait for which others, and find the cycles among them."""
 
-from __future__ import annotations
-
 import graphlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import replace

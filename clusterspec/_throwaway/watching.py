@@ -1,7 +1,5 @@
 """Poll a cluster until its bootstrap is complete or blocked, and meanwhile trigger the controllers' retries."""
 
-from __future__ import annotations
-
 import contextlib
 import math
 import re

@@ -1,7 +1,5 @@
 """Tell an application's response from that of an ingress controller that cannot reach it."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from http import HTTPStatus
 

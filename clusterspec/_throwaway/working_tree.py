@@ -1,7 +1,5 @@
 """Copy the working tree, with uncommitted changes and without the files that give access to production."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import os

@@ -1,7 +1,5 @@
 """The private folder of one throwaway cluster, the commands that run for it, and the clean-up after killed runs."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

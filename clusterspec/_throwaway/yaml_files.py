@@ -4,8 +4,6 @@ PyYAML and Go's parsers disagree about values such as ``on``, ``0o755`` and ``1e
 unquoted text, and every other string is written in quotes.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Iterator
 from copy import deepcopy

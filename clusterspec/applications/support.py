@@ -1,13 +1,9 @@
 """Determines whether a cluster supports a scenario about an application."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Protocol
+from collections.abc import Mapping
+from typing import Protocol
 
 from clusterspec.applications.catalogue import APPLICATIONS
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 
 class _Party(Protocol):

@@ -5,8 +5,6 @@ diff from its parent to a later revision touches none of the parent's lines that
 All functions that take a checkout raise `GitFailed`, unless they say otherwise.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Iterable, Iterator, Sequence

@@ -3,8 +3,6 @@
 Running pods are not admitted again, so such a change shows no effect until a pod is replaced.
 """
 
-from __future__ import annotations
-
 from clusterspec.changes.model import Difference
 from clusterspec.findings.ref import Ref
 from clusterspec.reports.model import Cause

@@ -1,7 +1,5 @@
 """Maps repository files to their paths in an artifact built by a Flux ArtifactGenerator."""
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads the history of a Git checkout without modifying or fetching anything."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

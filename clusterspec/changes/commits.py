@@ -1,7 +1,5 @@
 """Finds the commit that introduced a change, and the command that reverts it."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Container
 from contextlib import suppress

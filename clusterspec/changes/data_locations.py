@@ -3,8 +3,6 @@
 Settings may be secret, so only their names and keyed digests of their values are recorded.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping

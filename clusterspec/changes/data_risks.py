@@ -1,7 +1,5 @@
 """Finds changes that delete, move or endanger persistent data while all pods stay Ready."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 The graph is saved with each run, so that a failure can be linked to a change in a dependency.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

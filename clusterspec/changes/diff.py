@@ -4,8 +4,6 @@ Values that may be secret are stored as keyed digests, which can be compared onl
 key.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -6,8 +6,6 @@ digest. For a Secret, only the keys and the time of the last write are kept.
 The flattened fields are saved with each run, so that a later run can report which fields changed.
 """
 
-from __future__ import annotations
-
 import re
 from functools import partial
 

@@ -3,8 +3,6 @@
 `model.Fingerprint` describes the keys of the file.
 """
 
-from __future__ import annotations
-
 import gzip
 import json
 from dataclasses import asdict

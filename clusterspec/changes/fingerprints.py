@@ -4,8 +4,6 @@ A snapshot omits values that may be secret. To detect changes in those values to
 before the objects are scrubbed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from datetime import datetime
 

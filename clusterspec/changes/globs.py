@@ -1,7 +1,5 @@
 """Glob matching compatible with Go's doublestar library."""
 
-from __future__ import annotations
-
 import re
 from functools import lru_cache
 

@@ -3,8 +3,6 @@
 Comparing the fingerprints from before and after the start of a failure shows which changes may have caused it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ Nightly pods and CI jobs have no persistent private storage. The default key is 
 lives as long as the cluster and is in no snapshot: 122 random bits that only cluster users can read.
 """
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import os

@@ -4,8 +4,6 @@ This is used to find the commit behind a change in the cluster. In all functions
 `changed.declared_by` lists the objects whose manifests define the changed object, such as its HelmRelease.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Sequence

@@ -1,7 +1,5 @@
 """Data classes for fingerprints and their differences."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass, field

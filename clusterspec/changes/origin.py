@@ -1,7 +1,5 @@
 """Traces a finding to the relevant changes in its dependencies and the commit that made them."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

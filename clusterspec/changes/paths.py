@@ -4,8 +4,6 @@ The dependency path of an object is the set of objects that it depends on, direc
 number of dependency links that were followed.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

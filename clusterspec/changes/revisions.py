@@ -3,8 +3,6 @@
 The revisions are saved with each run, so that a change in the cluster can be traced to a range of commits.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ For example, if a Deployment's image and replica count both changed and its pods
 remains a suspect.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import replace

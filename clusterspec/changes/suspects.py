@@ -4,8 +4,6 @@ If a failure has a diagnosed cause, the relevant change and its commit are added
 change is reported as a suspect.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace

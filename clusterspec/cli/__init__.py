@@ -4,8 +4,6 @@ Each subcommand is a module whose ``add(commands)`` registers it with ``parsing.
 these modules, so they import the rest of the project lazily, inside their handlers.
 """
 
-from __future__ import annotations
-
 import argparse
 import atexit
 import gc

@@ -1,7 +1,5 @@
 """``clusterspec init URL``: draft the inventory and the first feature of one application, without a cluster."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

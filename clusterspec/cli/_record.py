@@ -1,7 +1,5 @@
 """``clusterspec record``: write a journey from what a user does in the browser, or list a page's controls."""
 
-from __future__ import annotations
-
 import argparse
 
 from clusterspec.cli import parsing, run

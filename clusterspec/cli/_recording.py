@@ -1,7 +1,5 @@
 """Runs ``clusterspec record``: a temporary scenario signs in, and its last step hands the browser to the recorder."""
 
-from __future__ import annotations
-
 import argparse
 import io
 import itertools

@@ -1,7 +1,5 @@
 """The table that ``clusterspec backups`` prints."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from datetime import datetime
 

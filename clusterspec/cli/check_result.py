@@ -1,7 +1,5 @@
 """Builds the run record and the output of ``clusterspec check``."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import gc

@@ -1,7 +1,5 @@
 """Resolves the target cluster from the shared command-line options."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Shell completion candidates that need imports beyond the standard library."""
 
-from __future__ import annotations
-
 import os
 from contextlib import suppress
 from pathlib import Path

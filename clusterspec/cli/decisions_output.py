@@ -1,7 +1,5 @@
 """Formats the findings, rule list and rule explanations of ``clusterspec decisions``."""
 
-from __future__ import annotations
-
 import os
 import shlex
 import sys

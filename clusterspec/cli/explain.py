@@ -1,7 +1,5 @@
 """``clusterspec explain``: describe a scenario, rule, fault or known cause, or list the shared steps."""
 
-from __future__ import annotations
-
 import argparse
 
 from clusterspec import suites

@@ -1,7 +1,5 @@
 """Builds the output of ``clusterspec explain``."""
 
-from __future__ import annotations
-
 import sys
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Injected faults are recorded in a journal, so that they can be reverted even if the run is killed.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 

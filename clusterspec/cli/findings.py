@@ -1,7 +1,5 @@
 """Builds the output of ``clusterspec check --network`` from the run that pytest saved."""
 
-from __future__ import annotations
-
 import argparse
 from dataclasses import asdict, replace
 from pathlib import Path

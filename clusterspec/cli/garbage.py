@@ -1,7 +1,5 @@
 """Reduces the time that a command spends in garbage collection."""
 
-from __future__ import annotations
-
 import contextlib
 import gc
 from collections.abc import Generator

@@ -1,7 +1,5 @@
 """``clusterspec lab cache``: manage the lab's cached binaries and images."""
 
-from __future__ import annotations
-
 import argparse
 
 from clusterspec import extras

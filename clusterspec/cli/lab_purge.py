@@ -4,8 +4,6 @@ Unlike `lab down`, this command also removes the state that normally survives a 
 binaries and images.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import sys

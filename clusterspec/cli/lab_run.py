@@ -1,7 +1,5 @@
 """``clusterspec lab run``: build the lab from scratch, test it, and write the report."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

@@ -4,8 +4,6 @@
 `check_with_network` handles a plain ``--network``, which also runs the read-only scenarios in pytest.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import sys

@@ -1,7 +1,5 @@
 """``clusterspec mcp``: expose the checks to a coding agent over the Model Context Protocol (MCP)."""
 
-from __future__ import annotations
-
 import argparse
 from pathlib import Path
 

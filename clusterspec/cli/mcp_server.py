@@ -4,8 +4,6 @@ The server exposes read-only clusterspec commands to coding agents over the Mode
 returned under the key `evidence`, with a notice that it is untrusted data.
 """
 
-from __future__ import annotations
-
 import contextlib
 import inspect
 import itertools

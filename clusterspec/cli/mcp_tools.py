@@ -3,8 +3,6 @@
 The arguments are untrusted. No argument selects a file, a cluster or a program, or can be parsed as an option.
 """
 
-from __future__ import annotations
-
 import json
 from abc import abstractmethod
 from collections.abc import Mapping, Sequence

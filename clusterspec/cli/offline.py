@@ -1,7 +1,5 @@
 """``clusterspec check --snapshot``: check a snapshot file without contacting a cluster."""
 
-from __future__ import annotations
-
 import argparse
 import shlex
 import time

@@ -1,7 +1,5 @@
 """Exit statuses, error handling, and text or JSON output for all commands."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import json

@@ -1,7 +1,5 @@
 """``clusterspec run --preflight``: test the prerequisites of a run and report the missing ones."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

@@ -1,7 +1,5 @@
 """``clusterspec proxmox``: power commands for Proxmox VE machines, for use in an inventory's ``[power]``."""
 
-from __future__ import annotations
-
 import argparse
 import os
 

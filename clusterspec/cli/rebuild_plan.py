@@ -1,7 +1,5 @@
 """``clusterspec rebuild --plan``: check whether a Terraform or OpenTofu plan destroys data."""
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from dataclasses import asdict

@@ -1,7 +1,5 @@
 """The rule reference. ``python -m clusterspec.cli.reference`` writes it to ``docs/findings.md``."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec import paths, text

@@ -4,8 +4,6 @@ A finding's reason is usually the name of its rule. Generic ("quoting") rules in
 own status or Event.
 """
 
-from __future__ import annotations
-
 import sys
 
 from clusterspec.cli import reference

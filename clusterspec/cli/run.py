@@ -3,8 +3,6 @@
 This module translates the command's options into pytest options and starts pytest.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 from pathlib import Path

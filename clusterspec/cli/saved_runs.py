@@ -1,7 +1,5 @@
 """Queries over saved runs, for ``clusterspec report`` and ``python -m reports``."""
 
-from __future__ import annotations
-
 import argparse
 import difflib
 from collections.abc import Callable, Mapping, Sequence

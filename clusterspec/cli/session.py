@@ -1,7 +1,5 @@
 """Runs pytest in this process, from any directory, and converts its result into a ``Status``."""
 
-from __future__ import annotations
-
 import argparse
 import json
 from collections.abc import Generator, Sequence

@@ -1,7 +1,5 @@
 """``clusterspec snapshot``: save a cluster's objects to one file, without secrets."""
 
-from __future__ import annotations
-
 import argparse
 from functools import partial
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Generates docs/steps.md and the text of `clusterspec explain --steps` from the step definitions."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 from collections.abc import Callable, Iterable

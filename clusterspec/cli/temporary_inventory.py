@@ -3,8 +3,6 @@
 If the user has no inventory, `check --network` and `verify --network` generate one from the cluster's objects.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import io

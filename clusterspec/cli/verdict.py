@@ -1,7 +1,5 @@
 """Maps a run's results to an exit status."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -3,8 +3,6 @@
 This module defines and validates the options; `verifying` implements the workflow.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import shutil

@@ -4,8 +4,6 @@ pytest receives the fingerprints from before and after the change through `--tou
 depend on a changed object. Slow scenarios are skipped unless `--all-scenarios` is set.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 import time

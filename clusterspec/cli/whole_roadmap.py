@@ -3,8 +3,6 @@
 The page shows the newest scenario results for each item of `cluster.roadmap`.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from pathlib import Path

@@ -3,8 +3,6 @@
 For example, patching ``changes.diff.difference`` must also replace its successor ``diff_object``, which the code calls.
 """
 
-from __future__ import annotations
-
 import importlib
 import sys
 from collections.abc import Iterator

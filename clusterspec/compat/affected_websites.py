@@ -3,8 +3,6 @@
 The check covers only affected websites, which are those whose dependencies changed since the baseline run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterspec.findings.ref import Ref

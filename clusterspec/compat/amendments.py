@@ -4,8 +4,6 @@
 decorators (wrappers) that convert old calls. This module applies those entries to functions and classes.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections import defaultdict
 from collections.abc import Callable

@@ -4,19 +4,14 @@ Earlier scenarios used these functions to inspect Terraform, TFLint and pre-comm
 scenarios run the repository's own programs instead.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import get_list, get_mapping
 from clusterspec.probes.cluster import resources
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import get, iter_mappings, walk_values
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 _KEY = re.compile(r"headscale_pre_auth_key|tailscale_tailnet_key|preauthkeys\s+create")
 _OWNERSHIP = re.compile(r"clusterspec-decisions|owner", re.IGNORECASE)

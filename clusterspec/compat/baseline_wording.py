@@ -4,8 +4,6 @@ Matching a finding against a baseline depends on its message, so rewording a mes
 new. ``baseline_wording.toml`` pairs each current message with the released one; "*" stands for the variable parts.
 """
 
-from __future__ import annotations
-
 import tomllib
 from functools import cache
 from pathlib import Path

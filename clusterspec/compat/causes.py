@@ -3,8 +3,6 @@
 Module-level properties and functions that take `self` are attached to their original classes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field, fields, replace
 from typing import Any

@@ -1,7 +1,5 @@
 """Backward compatibility: the text output of ``clusterspec check --network`` in earlier releases."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.cli.output import Status

@@ -3,13 +3,11 @@
 The old API identified resources by plural name ("ingresses"); the current API uses the kind ("Ingress").
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec import text
 from clusterspec.discovery import cluster
@@ -21,10 +19,8 @@ from clusterspec.kube.fields import namespace_of
 from clusterspec.kube.objects import ALL_NAMESPACES, Objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.reports import store
+from clusterspec.reports.model import Scenario
 from clusterspec.reports.recorder import Recorder
-
-if TYPE_CHECKING:
-    from clusterspec.reports.model import Scenario
 
 
 def _plural(kind: str) -> str:

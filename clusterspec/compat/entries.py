@@ -1,7 +1,5 @@
 """Backward compatibility: exit codes of old entry points such as ``python -m provisioning``."""
 
-from __future__ import annotations
-
 import argparse
 
 from clusterspec.cli.output import CommandHandler, Status, run_and_print

@@ -1,7 +1,5 @@
 """Support for custom fault kinds that override or call `FaultKind` methods by their former names."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.compat import members

@@ -4,8 +4,6 @@ Earlier releases built findings from plain strings, from the output of `dataclas
 `Defect` class. ``former.toml`` applies the decorators in this module to the methods of `Finding`.
 """
 
-from __future__ import annotations
-
 import functools
 import importlib
 from collections.abc import Callable

@@ -4,8 +4,6 @@ The plugin provides a fixture that built-in steps no longer use, restores old na
 and lets calls with an old parameter list obtain their missing arguments from fixtures.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections.abc import Generator
 from typing import Any, cast

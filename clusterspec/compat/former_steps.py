@@ -6,8 +6,6 @@ arguments, the ``[signatures]`` section of ``former.toml`` routes the call to a 
 
 # ruff: noqa: S101 - steps assert
 
-from __future__ import annotations
-
 import importlib
 import re
 from collections import defaultdict

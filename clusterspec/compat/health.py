@@ -1,7 +1,5 @@
 """Backward compatibility: functions and constants that were removed from the `health` package."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding

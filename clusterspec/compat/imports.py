@@ -5,8 +5,6 @@ new name, so no class is defined twice. Names without the "clusterspec." prefix,
 in a Git checkout, because in an installed package they would shadow the user's own modules.
 """
 
-from __future__ import annotations
-
 import importlib
 import runpy
 import sys

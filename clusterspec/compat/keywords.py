@@ -3,8 +3,6 @@
 Throughout this module, `names` maps each old name to the name that replaced it.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable, Generator, Mapping
 from types import FunctionType

@@ -3,8 +3,6 @@
 The probes fetch the objects themselves, so the wrapper passes them the listing's client, `Listing.api`.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Callable
 from typing import Any

@@ -4,8 +4,6 @@ The current checks take a `Snapshot`, a fixed set of objects, so the functions h
 current check.
 """
 
-from __future__ import annotations
-
 import re
 from abc import ABC, abstractmethod
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

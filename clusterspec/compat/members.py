@@ -4,8 +4,6 @@ Callers can use either name, and a subclass that overrides one name overrides th
 new(), the base class gets an `Alias` from old to new. A subclass that still defines old() gets one from new to old.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 from typing import Any, cast

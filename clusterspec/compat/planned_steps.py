@@ -5,8 +5,6 @@ Those scenarios now test behaviour with other steps, but users' code may still c
 
 # ruff: noqa: S101 - steps assert
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Backward compatibility: removed helpers that parse Flux objects, object references and rollout status."""
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube import flux

@@ -3,8 +3,6 @@
 ``former.toml`` installs these adapters for older callers.
 """
 
-from __future__ import annotations
-
 import functools
 import inspect
 from collections.abc import Callable, Mapping

@@ -2,8 +2,6 @@
 
 # ruff: noqa: D103, S101 - steps assert, and their text describes them
 
-from __future__ import annotations
-
 from pytest_bdd import parsers, then
 
 from clusterspec.findings.blame import blaming

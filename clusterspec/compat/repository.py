@@ -1,7 +1,5 @@
 """Backward compatibility: classes and constants that were removed from the `repository` package."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 

@@ -4,8 +4,6 @@ Users' inventories, roadmaps and pins files may still contain old ids. An id may
 table in brackets, as in ``planned-service[Syncthing, *]``, where "*" matches any text.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Mapping
 from fnmatch import fnmatchcase

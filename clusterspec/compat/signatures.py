@@ -5,8 +5,6 @@ list and the old ones. If several fit, it picks the list for which it recognizes
 prefers the current list in a tie. Arguments that an old call lacks usually come from pytest fixtures.
 """
 
-from __future__ import annotations
-
 import re
 import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence

@@ -4,8 +4,6 @@ Callers used to pass the newest supported version as a number. The current code 
 `Format` object, so these helpers build a `Format` from that number.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from pathlib import Path
 from typing import Any

@@ -3,8 +3,6 @@
 ``former.toml`` applies these decorators to functions that now take `Finding` and `Link` instead of `Cause` and `Hop`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

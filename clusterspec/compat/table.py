@@ -6,8 +6,6 @@ Every command imports this module, and `tomllib` is too slow for thousands of en
 entry per line, and a module's lines are parsed on first use. A test checks that `tomllib` gives the same result.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path

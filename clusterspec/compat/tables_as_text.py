@@ -1,7 +1,5 @@
 """Backward compatibility: the old plain-text formatters for the backup and preflight tables."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from datetime import datetime
 

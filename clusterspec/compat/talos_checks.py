@@ -3,8 +3,6 @@
 It maps each Talos health check to the rule name (reason) and the remediation advice that a failure reports.
 """
 
-from __future__ import annotations
-
 from clusterspec.probes.nodes.talos_health import ADVICE_BY_RULE, RULE_BY_CHECK
 
 CHECKS = {

@@ -3,8 +3,6 @@
 Only the run record is read, so the current known issues can also explain an old run.
 """
 
-from __future__ import annotations
-
 import importlib
 import json
 import pkgutil

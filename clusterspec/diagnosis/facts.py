@@ -8,8 +8,6 @@ serializable form, `Cause`.
 A value whose type has changed or no longer exists decodes to None, so that old records always load.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import hashlib
 import importlib

@@ -3,8 +3,6 @@
 `findings.slugs` links each rule to its known issues by name, so no module imports these constants.
 """
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 KUSTOMIZATION_CYCLE = Rule(

@@ -1,7 +1,5 @@
 """Formats cert-manager issuers as object names for findings."""
 
-from __future__ import annotations
-
 from clusterspec.probes.pki.cert_manager import CertificateResource
 
 

@@ -3,8 +3,6 @@
 Each function reads a snapshot taken after a scenario failed, and returns "" if a required value was not recorded.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from clusterspec.diagnosis.chapters import dns, identity, nodes

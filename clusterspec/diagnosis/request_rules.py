@@ -1,7 +1,5 @@
 """Rules for the point at which a request fails on its way from the client to the application."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 NAME_NOT_RESOLVED = Rule(

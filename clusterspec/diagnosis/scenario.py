@@ -3,8 +3,6 @@
 Fault-injection tests, known issues and the file of expected results refer to scenarios by these names.
 """
 
-from __future__ import annotations
-
 import fnmatch
 from dataclasses import dataclass
 

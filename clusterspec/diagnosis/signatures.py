@@ -4,8 +4,6 @@ A signature is a pattern for a traced finding. The first matching signature dete
 known issue in `traced_issues.tsv`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from fnmatch import fnmatchcase
 

@@ -5,8 +5,6 @@ field names to functions that take a `Context`. Every field has the type ``T | U
 an exception yields ``Unavailable``. Collectors are read-only, and their results contain no secrets.
 """
 
-from __future__ import annotations
-
 import contextlib
 import dataclasses
 import importlib

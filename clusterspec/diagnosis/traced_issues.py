@@ -6,8 +6,6 @@ and the ``rule`` column names the part of the check that must fail (``*`` for an
 detected and appear only in `clusterspec explain`.
 """
 
-from __future__ import annotations
-
 import csv
 from collections.abc import Mapping
 from dataclasses import replace

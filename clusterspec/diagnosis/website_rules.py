@@ -1,7 +1,5 @@
 """Rules for problems found by sending requests to published hosts. See `request_rules` for network failures."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 NO_LISTENER = Rule(

@@ -1,7 +1,5 @@
 """Read the cluster's Git repository for node settings that the Kubernetes API does not expose."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import IPv4Network
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reads the cluster's objects and API server metadata, from which an inventory is then drafted."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property

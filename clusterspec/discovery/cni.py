@@ -1,7 +1,5 @@
 """Discover the CNI plugin."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.discovery.fact import Fact

@@ -3,8 +3,6 @@
 The user's values always take precedence over the discovered ones.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

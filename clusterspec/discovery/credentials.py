@@ -1,7 +1,5 @@
 """Discover which Secrets hold the credentials that scenarios use. Only names and keys are recorded."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Missing values become comments that say where to find them.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Mapping
 from typing import Any, cast, get_args

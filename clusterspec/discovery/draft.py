@@ -4,8 +4,6 @@ This module runs the discovery functions, chooses the most certain `Fact` for ea
 inventory validation as TOML.
 """
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Callable, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """A discovered inventory value, with its source and certainty."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from typing import cast

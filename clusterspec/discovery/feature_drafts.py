@@ -1,7 +1,5 @@
 """Drafts one Gherkin feature for each published application that a suite does not mention yet."""
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections import Counter

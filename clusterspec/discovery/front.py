@@ -1,7 +1,5 @@
 """Discover the VPS in front of the cluster with one read-only SSH command."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from ipaddress import IPv4Address, IPv4Network

@@ -1,7 +1,5 @@
 """Discover Flux: the platform's GitRepository, the root Kustomization and the Git credentials."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.discovery.fact import Fact

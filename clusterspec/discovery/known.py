@@ -1,7 +1,5 @@
 """The shared input of the discovery functions: a cluster snapshot and the products detected in it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Address

@@ -1,7 +1,5 @@
 """SSO entry paths of known applications whose pages have no login link to follow."""
 
-from __future__ import annotations
-
 from urllib.parse import urlencode
 
 from clusterspec.applications.catalogue import APPLICATIONS

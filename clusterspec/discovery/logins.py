@@ -4,8 +4,6 @@ The sources, best first, are the application's login redirect, its settings, and
 yield the same key; the draft keeps the first of the most certain facts. No user signs in, and no secret is sent.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace

@@ -3,8 +3,6 @@
 The output format follows Talos 1.9: `pkg/machinery/resources/network`, `cmd/talosctl/cmd/talos/output`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Discover the cluster's DNS zone, name servers, SOA timers and certificate issuers."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Discover nodes, networks, VIPs and MetalLB address pools."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from contextlib import suppress

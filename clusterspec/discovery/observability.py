@@ -1,7 +1,5 @@
 """Discover the Services for metrics, alerts, logs, traces and dashboards. Never enables test alerts."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Discover the platform's services: namespaces, hostnames and the settings that scenarios need."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

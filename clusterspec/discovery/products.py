@@ -3,8 +3,6 @@
 Each workload is scored against each product. Matching labels score highest, then images, then the workload's name.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 

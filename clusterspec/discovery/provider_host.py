@@ -3,8 +3,6 @@
 Several hosts can route to the provider's pods, but a drafted inventory needs the one that serves the login page.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 

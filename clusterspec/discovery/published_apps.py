@@ -3,8 +3,6 @@
 Only a working state becomes an expectation. An error status or a missing login is never one.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

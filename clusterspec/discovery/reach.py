@@ -4,8 +4,6 @@
 failures. Each endpoint is probed once, in parallel, in the same way as scenarios access it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from contextlib import suppress

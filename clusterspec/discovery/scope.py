@@ -1,7 +1,5 @@
 """Limit a check to the namespace that the user's RBAC permissions allow."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -4,8 +4,6 @@ Settings come from the workload's environment variables, command-line arguments,
 values. Secrets are not read.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator

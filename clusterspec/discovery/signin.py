@@ -4,8 +4,6 @@ The sources, best first, are the login redirects of published hosts, URLs of tho
 only host with a discovery document at its root. No user signs in.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator

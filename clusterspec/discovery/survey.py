@@ -4,8 +4,6 @@ Unlike the inventory from ``clusterspec init``, it refers to no credentials in S
 (`Inventory.patience`) are short.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Add keys and tables to TOML text. Text is only inserted, so the user's comments and layout are kept."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterator, Sequence

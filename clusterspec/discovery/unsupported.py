@@ -3,8 +3,6 @@
 `clusterspec init` lists these products at the end of the inventory that it drafts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterspec import text

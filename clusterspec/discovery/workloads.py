@@ -1,7 +1,5 @@
 """The workloads of a cluster, and the Services and host names that lead to them."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 

@@ -4,8 +4,6 @@ The restore pod reuses the tool's image, credentials and storage volumes, but ne
 the production data.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import PurePosixPath

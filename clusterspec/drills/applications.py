@@ -6,8 +6,6 @@ NetworkPolicy has isolated the pod. The reader gives the test a shell on the res
 opens the gate, and waits until the application is ready.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -6,8 +6,6 @@ In all functions, `source` is the manifest of the production Cluster, `plan` is 
 ScheduledBackup, and `ref` identifies that backup object in messages.
 """
 
-from __future__ import annotations
-
 import copy
 from urllib.parse import urlsplit
 

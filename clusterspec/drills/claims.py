@@ -4,8 +4,6 @@ A volume is "dedicated" if it has its own file system. Other volumes are directo
 reserve must stay free.
 """
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Mapping

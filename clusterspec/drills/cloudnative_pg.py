@@ -5,8 +5,6 @@ the `keeper` module owns the new Cluster and limits its lifetime. `restore` chec
 the NetworkPolicies, the Job and the Cluster, and revokes access to the object store once the recovery has finished.
 """
 
-from __future__ import annotations
-
 import copy
 import json
 import re

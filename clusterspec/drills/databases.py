@@ -3,8 +3,6 @@
 Restore tests use these functions to load dumps and to query MariaDB, MySQL, PostgreSQL and SQLite.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -4,8 +4,6 @@ A scenario calls `RestoreTest.restore` for each PVC or database, then `RestoreTe
 restore produces files in a new PVC, a running database server, or a dump, which is loaded into a new server at once.
 """
 
-from __future__ import annotations
-
 import contextlib
 import difflib
 import time

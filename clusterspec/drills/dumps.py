@@ -3,8 +3,6 @@
 The check is needed because database clients load truncated dumps without an error.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from fnmatch import fnmatchcase

@@ -5,8 +5,6 @@ datastore/longhorn.go; k8up-io/k8up, api/v1; libopenstorage/stork, pkg/resourcec
 VolSync and Kopiur only back up explicitly configured PVCs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterspec.jsonobjects import JsonObject, get_mapping

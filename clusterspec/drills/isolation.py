@@ -3,8 +3,6 @@
 A workload that runs on restored data must not reach production services.
 """
 
-from __future__ import annotations
-
 from concurrent.futures import ThreadPoolExecutor
 from fnmatch import fnmatchcase
 from operator import not_

@@ -8,8 +8,6 @@ Sources: k8up-io/k8up v2.13.1, api/v1/backend.go, operator/executor/envvarconver
 cmd/operator/main.go and cmd/restic/main.go.
 """
 
-from __future__ import annotations
-
 import base64
 import itertools
 from collections.abc import Iterator, Sequence

@@ -5,8 +5,6 @@ database. It also runs the disk watchdog. Kubernetes deletes the Job and the dat
 or the watchdog stops.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterspec.drills import exclusions, pods, watch

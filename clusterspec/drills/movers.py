@@ -6,8 +6,6 @@ ReplicationSource and the operator's Deployment.
 Source: backube/volsync, internal/controller/mover/restic/mover.go and mover-restic/entry.sh.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.drills.access import RESTORE_COMMAND_ADVICE, StorageAccess

@@ -3,8 +3,6 @@
 Any field that this module does not explicitly drop is kept, so that the copied pod loses no security restriction.
 """
 
-from __future__ import annotations
-
 import copy
 import re
 from collections import defaultdict

@@ -5,8 +5,6 @@ the backup does not count as verified. If the disk watchdog stopped the pod beca
 reported instead.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Sequence
 from dataclasses import dataclass

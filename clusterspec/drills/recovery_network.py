@@ -4,8 +4,6 @@ One policy isolates the recovered Cluster from production. The other allows DNS 
 recovery. Both are created before the Cluster.
 """
 
-from __future__ import annotations
-
 import ipaddress
 from collections.abc import Iterator, Sequence
 from urllib.parse import urlsplit

@@ -3,8 +3,6 @@
 restic runs without a lock or cache, so it writes nothing except the restored files.
 """
 
-from __future__ import annotations
-
 import os.path
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ Velero and CloudNativePG have their own modules. The other tools are read in two
 the newest backup and its size. The second mounts a new PVC that is large enough, and restores the backup into it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Rules for restore test failures."""
 
-from __future__ import annotations
-
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule

@@ -3,8 +3,6 @@
 A restore test uses the result to find the backup's repository and snapshots without running the backup script.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Creates objects and runs commands in a restore test's namespace."""
 
-from __future__ import annotations
-
 import base64
 import copy
 import itertools

@@ -1,7 +1,5 @@
 """Estimates the disk space that a restore test needs when the backup does not record its size."""
 
-from __future__ import annotations
-
 from clusterspec.drills.model import ContainerRef, RestoreSource
 from clusterspec.drills.site import RestoreNamespace
 from clusterspec.health.backups.objects import PvcUsers

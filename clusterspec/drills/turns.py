@@ -5,8 +5,6 @@ waited longest. The skipped tests are stored in a file, so that all parallel tes
 selection.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 from pathlib import Path
 

@@ -7,8 +7,6 @@ Sources: vmware-tanzu/velero v1.18.3, pkg/controller/{restore,pod_volume_restore
 pkg/podvolume/restorer.go and pkg/repository/ensurer.go.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec.drills import dumps, rules, sizes, watch

@@ -6,8 +6,6 @@ terminates, because some provisioners keep the files of deleted volumes. The wat
 armed.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Sequence
 

@@ -5,8 +5,6 @@ test executes commands in it. `RestorePods.without_claim` only inspects the stor
 mounts a new PVC to restore into, and `RestorePods.with_source` mounts the production PVC for an in-place restore.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Generator
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Legacy entry point for ``clusterspec faults``. Exits with 0 on success and 1 on error."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 

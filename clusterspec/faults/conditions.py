@@ -7,8 +7,6 @@ The conditions are `Fault` objects, so they are recorded on disk before injectio
 this run is killed. They are not in the fault catalogue, because no scenario fails under them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterspec.faults.fault import Fault

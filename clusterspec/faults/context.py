@@ -3,8 +3,6 @@
 The state of node services is available only for a lab.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import cache, partial
 from typing import Any

@@ -4,8 +4,6 @@ Each fault is a constant in `faults.catalogue`, and uses one of the injection me
 `faults.kinds`. `faults.injection` injects and reverts faults, and records each one before it is injected.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Any, Protocol

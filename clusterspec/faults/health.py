@@ -1,7 +1,5 @@
 """Check that a target is healthy, so that a failure can be attributed to the injected fault."""
 
-from __future__ import annotations
-
 from clusterspec.faults import hosts, target_access
 from clusterspec.probes import kubernetes
 from clusterspec.probes.outcomes import CannotObserve

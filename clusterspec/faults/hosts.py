@@ -3,8 +3,6 @@
 Fault definitions use selectors instead of hostnames, so that they work with any target.
 """
 
-from __future__ import annotations
-
 from clusterspec.faults import target_access
 from clusterspec.provisioning.target import Target
 

@@ -5,8 +5,6 @@ the block, it reverts the fault, waits until the symptom has gone, and removes t
 `method`, because a kind that was written for an earlier release may use other method names.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Generator, Sequence
 from concurrent.futures import ThreadPoolExecutor

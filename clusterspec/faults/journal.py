@@ -5,8 +5,6 @@ holds a lock on the file. An unlocked file therefore belongs to a process that h
 processes are never touched.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import json

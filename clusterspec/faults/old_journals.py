@@ -4,8 +4,6 @@
 under "parts".
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterspec.faults.fault import Kind, SavedState

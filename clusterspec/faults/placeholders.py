@@ -3,8 +3,6 @@
 Fault definitions use placeholders, so that they work with any target.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import re
 from collections.abc import Callable, Mapping, Sequence

@@ -4,8 +4,6 @@ Namespaces, names, hosts and paths may contain placeholders (see `faults.placeho
 selectors (see `faults.hosts`).
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable

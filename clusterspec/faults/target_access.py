@@ -4,8 +4,6 @@ A lab that another process started is recognised by its unique cluster ID (`Targ
 `provisioning.consent` checks that the user allows the target to be broken.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 import threading

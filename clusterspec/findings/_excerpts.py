@@ -3,8 +3,6 @@
 A saved run keeps evidence as plain strings, so each part is recognized by its prefix.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

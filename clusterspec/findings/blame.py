@@ -4,8 +4,6 @@ A plain AssertionError in a Gherkin step does not say which Kubernetes object is
 lets the report name that object. A `Found` error already carries findings, and is left unchanged.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from contextlib import contextmanager
 

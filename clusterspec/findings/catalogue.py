@@ -4,8 +4,6 @@ The source files are scanned as text, and a module is imported only when one of 
 list is needed, and `clusterspec check` can look up a reason without loading probes or steps.
 """
 
-from __future__ import annotations
-
 import importlib
 import os
 import re

@@ -1,7 +1,5 @@
 """Deduplicates and sorts findings by their full text. `Finding` itself compares only object and reason."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterspec.findings.finding import Finding

@@ -1,7 +1,5 @@
 """The dependency path from a user's request to the object of a finding."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Defines `Ref`, a reference to an object by kind, namespace and name, as used in reported problems."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable, Iterable

@@ -3,8 +3,6 @@
 A rule describes one type of problem, and a finding is one occurrence of that problem on one object.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

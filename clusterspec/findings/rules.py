@@ -1,7 +1,5 @@
 """Rules (types of problem) that are shared by the checks of cluster objects and the probes of live services."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 NOT_FOUND = Rule(

@@ -5,8 +5,6 @@ rule names instead of `Rule` objects, because many rules are declared in the `st
 `diagnosis` nor `reports` may import.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 ALIASES: Mapping[str, str] = {

@@ -9,8 +9,6 @@ subpackages:
   treated as the cause of a failure.
 """
 
-from __future__ import annotations
-
 import importlib
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping

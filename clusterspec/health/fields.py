@@ -1,7 +1,5 @@
 """Accessors for the Kubernetes object fields that several analyzers read."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """The objects, warnings and log tails of a cluster at one moment, without secrets."""
 
-from __future__ import annotations
-
 import copy
 import math
 from collections import defaultdict

@@ -7,8 +7,6 @@
 Exit status: 0 complete, 1 something is missing, 2 the cluster or the inventory cannot be read.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from pathlib import Path

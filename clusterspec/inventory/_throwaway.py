@@ -1,7 +1,5 @@
 """The `[throwaway]` inventory table. Field docstrings become the reference."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Network

@@ -4,8 +4,6 @@ A check runs if the sections that it compares could be parsed, even if other sec
 `Check.whole` must also be free of errors. Every check reports all errors that it finds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any
 

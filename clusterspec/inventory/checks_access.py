@@ -1,7 +1,5 @@
 """Validates the nodes, hostnames, credentials, timeouts and vantage points of an inventory file."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Checks of the free-form `[extra]` table. Its values appear in reports, so secrets are rejected."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Validates the inventory's OIDC identity provider and relying parties (the applications that use it)."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Iterator, Mapping
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Validates the IP addresses, MetalLB pools and networks of an inventory file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from ipaddress import IPv4Address
 from itertools import combinations

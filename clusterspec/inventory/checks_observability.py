@@ -1,7 +1,5 @@
 """Validates the `[logs]` section of an inventory file, which describes the cluster's log store."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Validates the inventory sections for the DNS zone, the image registry, the ACME CAs and the VPS."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.inventory.cluster import Cluster

@@ -1,7 +1,5 @@
 """Validates the inventory's `[rebuild]` section, which says how to destroy and recreate a cluster."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 

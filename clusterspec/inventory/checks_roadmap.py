@@ -1,7 +1,5 @@
 """Checks that ``cluster.roadmap`` points to a valid roadmap file."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.inventory import roadmap

@@ -3,8 +3,6 @@
 The field docstrings are published as the inventory reference.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Annotated, Any, ClassVar, Literal
 

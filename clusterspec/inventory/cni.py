@@ -1,7 +1,5 @@
 """The inventory file's `[cni]` tables. Field docstrings are published as the inventory reference."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.inventory import kinds

@@ -1,7 +1,5 @@
 """Redact user commands for display. Any argument may be a secret, so only known-safe ones are shown."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

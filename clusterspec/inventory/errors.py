@@ -1,7 +1,5 @@
 """The errors of an inventory, reported all at once: file, key, value found and values allowed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from dataclasses import dataclass

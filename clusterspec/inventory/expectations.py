@@ -1,7 +1,5 @@
 """The ``[cluster]`` keys that configure the health rules."""
 
-from __future__ import annotations
-
 from clusterspec.health.settings.expectations import Expectations
 from clusterspec.inventory.cluster import Cluster
 

@@ -3,8 +3,6 @@
 In this module, a `hint` is a type annotation, and a `place` is the path to a value, such as `("nodes", 0, "name")`.
 """
 
-from __future__ import annotations
-
 import collections.abc
 import dataclasses
 import functools

@@ -3,8 +3,6 @@
 Each description completes "allowed: …" in an error, and is part of the reference and of the schema.
 """
 
-from __future__ import annotations
-
 import os
 import uuid
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Load an inventory from a TOML file, or raise one exception that lists all errors."""
 
-from __future__ import annotations
-
 import difflib
 import functools
 import sys

@@ -4,8 +4,6 @@ A suggestion is a similar key in the same TOML table, or a key of another table.
 key, such as `("cluster", "domain_name")`.
 """
 
-from __future__ import annotations
-
 import functools
 from collections.abc import Iterator, Sequence
 from difflib import get_close_matches

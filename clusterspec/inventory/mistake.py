@@ -1,7 +1,5 @@
 """Types for validating an inventory file: a check, and the errors that it reports."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import NamedTuple
 

@@ -38,8 +38,6 @@ value in lower case. A step that reads an omitted key raises ``LeftOut``, which 
 Unlike a tag, that is not known before the run, so the pins file cannot predict it.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections import Counter

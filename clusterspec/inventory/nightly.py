@@ -1,7 +1,5 @@
 """Inventory tables for nightly runs: their limits, and where results are sent."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta

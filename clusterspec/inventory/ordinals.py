@@ -1,7 +1,5 @@
 """Converts between list indexes and ordinals such as "first" or "13th", by which steps refer to nodes."""
 
-from __future__ import annotations
-
 _WORDS = (
     "first",
     "second",

@@ -4,8 +4,6 @@ Looking up a table or node that the inventory file omits raises ``LeftOut`` with
 scenario that needed the part is then reported as unsupported.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any

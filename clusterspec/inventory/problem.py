@@ -1,7 +1,5 @@
 """Exceptions for errors that the user can correct."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Generator
 

@@ -1,7 +1,5 @@
 """The `[out_of_reach]` inventory table: endpoints and programs that are unavailable on the workstation."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import Literal

@@ -4,8 +4,6 @@ pydantic finds all errors at once. The invalid parts are then removed and the re
 cross-section checks (`checks.py`) still run on every valid part.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator, Mapping
 from typing import Any, cast, get_args

@@ -5,8 +5,6 @@ test value that is written before the rebuild and read back afterwards, to show 
 docstrings become the key reference. The implementation is in `provisioning/rebuild/`.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

@@ -3,8 +3,6 @@
 Both are derived from the inventory's dataclasses, each of which represents one TOML table. Run `make reference`.
 """
 
-from __future__ import annotations
-
 import ast
 import functools
 import inspect

@@ -4,8 +4,6 @@ A roadmap is a TOML file of sections, and each item in a section is called a lin
 verify it by selector: a scenario id, a feature or a category.
 """
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Iterator
 from pathlib import Path

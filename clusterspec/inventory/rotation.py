@@ -1,7 +1,5 @@
 """The inventory table for the password rotation test."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.inventory import kinds

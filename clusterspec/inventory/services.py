@@ -3,8 +3,6 @@
 Field docstrings become the key reference.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from ipaddress import ip_address
 from typing import Literal

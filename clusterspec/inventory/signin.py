@@ -1,7 +1,5 @@
 """The inventory table for SSO with any provider. Field docstrings become the reference."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from urllib.parse import urlsplit
 

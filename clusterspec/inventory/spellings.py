@@ -4,8 +4,6 @@
 is still called `patience`. `[expected]` is accepted and ignored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """The inventory table for the tailnet (Tailscale network) between the cluster and the VPS."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.inventory import kinds

@@ -1,7 +1,5 @@
 """The inventory table for the expected Talos version and extensions."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.inventory import kinds

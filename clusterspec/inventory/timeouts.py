@@ -3,8 +3,6 @@
 All values are seconds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import cache
 

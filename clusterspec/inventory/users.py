@@ -1,7 +1,5 @@
 """The inventory's test users, and the hosts that may receive a secret. Field docstrings become the reference."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Serializes inventories, and derives an inventory that treats a running lab as an existing cluster."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import re

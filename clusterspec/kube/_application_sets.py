@@ -1,7 +1,5 @@
 """Relates Argo CD's Applications to their ApplicationSets."""
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.jsonobjects import JsonObject, filter_mappings
 from clusterspec.kube import argocd

@@ -1,7 +1,5 @@
 """Recognizes the clients that wrote an object by the names in its `managedFields`."""
 
-from __future__ import annotations
-
 import re
 
 INTERACTIVE_TOOLS = re.compile(r"helm(\.exe)?|(kubectl|k9s|Lens|Mozilla|curl)\b.*")

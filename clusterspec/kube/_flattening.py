@@ -3,8 +3,6 @@
 Names and counts in known API fields are kept, as are keywords such as `debug`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

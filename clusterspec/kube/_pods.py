@@ -1,7 +1,5 @@
 """Reads the readiness, container statuses, ports and PVCs of pods."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty

@@ -1,7 +1,5 @@
 """Reads the conditions and timestamps of any object, and the counts of Events and syncs. See also `kube.conditions`."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty

@@ -6,8 +6,6 @@ change without a new revision.
 Status handling follows Argo CD 3.1: `autoSync` in controller/appcontroller.go, and controller/{state,sync}.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from itertools import zip_longest

@@ -1,7 +1,5 @@
 """Reads the status conditions of any object."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty

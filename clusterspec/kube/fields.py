@@ -1,7 +1,5 @@
 """Accessors for common fields: names, labels, and the values of Secrets and ConfigMaps."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Mapping

@@ -3,8 +3,6 @@
 Assumptions about the order of status updates follow kustomize-controller 1.9.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Mapping
 from dataclasses import dataclass

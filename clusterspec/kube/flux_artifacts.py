@@ -3,8 +3,6 @@
 An ArtifactGenerator (Flux source-watcher 2.x) copies files from its input sources into ExternalArtifacts.
 """
 
-from __future__ import annotations
-
 import hashlib
 import posixpath
 import re

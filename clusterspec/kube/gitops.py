@@ -1,7 +1,5 @@
 """Concepts shared by Flux and Argo CD: revisions, sync stages and applied objects."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Literal

@@ -1,7 +1,5 @@
 """An index of a cluster's objects at one point in time, keyed by `Ref` (kind, namespace and name)."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from datetime import datetime

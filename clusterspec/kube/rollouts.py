@@ -1,7 +1,5 @@
 """Reads the rollout progress of a workload."""
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Reads Ingresses, the routes and listeners of Gateway API, and Traefik's IngressRoutes."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Literal

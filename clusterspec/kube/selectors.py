@@ -1,7 +1,5 @@
 """Evaluates label and field selectors, both in objects and in list query strings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 

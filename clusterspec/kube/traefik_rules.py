@@ -1,7 +1,5 @@
 """Parses hosts and paths from a Traefik rule such as Host(`wiki.example.org`) && PathPrefix(`/api`)."""
 
-from __future__ import annotations
-
 import re
 from collections import deque
 from collections.abc import Iterator, Mapping

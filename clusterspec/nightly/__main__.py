@@ -3,8 +3,6 @@
 Exit status: 0 green, 1 red, 2 unknown, 3 refused. docs/nightly.md explains it.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Callable

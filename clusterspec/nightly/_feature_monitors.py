@@ -1,7 +1,5 @@
 """Reports each feature of `[nightly.features]` to its own monitor."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """Writes the Prometheus metrics of individual scenarios and of schedules that run several times a day."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 Each schedule has a name, and a subfolder of the saved runs with its own history, lock and state file.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The latest result of each scenario, from which its metrics and the status of its feature are derived."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace

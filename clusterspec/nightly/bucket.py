@@ -1,7 +1,5 @@
 """Uploads a nightly run's reports to an S3 bucket, using the same layout as the folder of saved runs."""
 
-from __future__ import annotations
-
 import mimetypes
 from collections.abc import Iterator, Mapping
 from functools import partial

@@ -6,8 +6,6 @@ heartbeat and metrics report the failure. The nightly state file (`memory.py`) r
 that only changes are announced.
 """
 
-from __future__ import annotations
-
 import tempfile
 import time
 from collections.abc import Callable, Iterator, Mapping

@@ -2,8 +2,6 @@
 
 # ruff: noqa: T201 - a command prints
 
-from __future__ import annotations
-
 import dataclasses
 import os
 import re

@@ -1,7 +1,5 @@
 """The configuration of a nightly run, and the checks that decide whether it may start."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

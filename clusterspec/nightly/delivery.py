@@ -1,7 +1,5 @@
 """HTTP requests with retries for the notification channels. Errors omit URLs, which may be secret."""
 
-from __future__ import annotations
-
 import os
 import threading
 from collections.abc import Callable, Iterator, Mapping

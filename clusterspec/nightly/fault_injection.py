@@ -4,8 +4,6 @@ If the scenarios that the fault must break still pass, the suite is not really o
 result cannot be trusted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date

@@ -6,8 +6,6 @@ The protocols follow Healthchecks' ``hc/api/views.py`` and pinging API manual, `
 Gatus 5, and ``server/routers/api-router.js`` of Uptime Kuma 1.23 and 2.
 """
 
-from __future__ import annotations
-
 import math
 import re
 import uuid

@@ -3,8 +3,6 @@
 There is one issue for each cluster and profile.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from http import HTTPStatus
 from typing import Any, cast

@@ -8,8 +8,6 @@ The results are also compared with the pins file, so that a missing scenario is 
 4. green.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -4,8 +4,6 @@ The state supplies the timestamps for the metrics and prevents repeated notifica
 fingerprint is stored, because the URL is secret.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path

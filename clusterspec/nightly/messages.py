@@ -3,8 +3,6 @@
 Notifications include untrusted text from the cluster, so no part may be rendered as markup.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Callable

@@ -4,8 +4,6 @@ The metrics of a run are timestamps rather than states. If the runs stop, a stat
 visibly ages.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterable
 from contextlib import suppress

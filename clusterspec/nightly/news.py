@@ -1,7 +1,5 @@
 """Works out which findings are new or resolved since a recipient was last notified of a nightly run."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 

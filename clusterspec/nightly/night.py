@@ -4,8 +4,6 @@ After a passing (green) run, a fault is injected, if allowed, to verify that the
 passing run also records the pins file if there is none yet.
 """
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Generator

@@ -7,8 +7,6 @@ them by number.
 # The types of apprise are incomplete.
 # pyright: basic
 
-from __future__ import annotations
-
 import logging
 from collections.abc import Iterable, Mapping
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """The outcome of a nightly run, and the text of its notification."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import IntEnum

@@ -5,8 +5,6 @@ can write to. Only a passing (green) run creates it: on a broken cluster, missin
 expected.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec.nightly import session

@@ -1,7 +1,5 @@
 """The profiles of a nightly run."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 PROFILES: Mapping[str, tuple[str, ...]] = {

@@ -1,7 +1,5 @@
 """Checks that a run's reports are complete, and copies them to their published locations."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Runs pytest in a subprocess with a deadline."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

@@ -8,8 +8,6 @@ They communicate through these files, where OUT is the folder of saved runs and 
     OUT/shards/NIGHT/2/left.json      shard 2's result, written when it finishes
 """
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

@@ -4,8 +4,6 @@ This module reads the `@needs:` tags directly from the feature files, without st
 the inventory.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator
 from functools import cache, partial

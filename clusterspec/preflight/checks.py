@@ -4,8 +4,6 @@ The RBAC permissions that each scenario needs were recorded in an earlier run. T
 unresponsive host does not delay the others.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Callable, Iterator, Mapping

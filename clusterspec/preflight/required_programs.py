@@ -1,7 +1,5 @@
 """The external programs that scenarios require, which the preflight checks look for before a run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

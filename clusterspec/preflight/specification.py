@@ -3,8 +3,6 @@
 As in a real run, `inventory/needs.py` decides whether an inventory supports a scenario.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import tempfile

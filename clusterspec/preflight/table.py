@@ -4,8 +4,6 @@ The status "MISSING" marks a failed check. "left out" marks scenarios that will 
 support them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import replace
 

@@ -5,19 +5,15 @@ output. A shell on the remote side therefore prints a marker to each stream befo
 delivered in order, so everything between two markers is complete.
 """
 
-from __future__ import annotations
-
 import re
 import secrets
 import shlex
+from collections.abc import Sequence
 from dataclasses import dataclass, field, replace
-from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Protocol
+from typing import Any, ClassVar, NamedTuple, Protocol
 
 from clusterspec.probes.network import relay
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 NOT_STARTED_STATUSES = frozenset({126, 127})
 """The exit statuses of a shell for a program that is not executable, and for one that it cannot find."""

@@ -4,8 +4,6 @@ No value derived from a secret is stored: even a salted hash would let a reader 
 identified by its name in the inventory, and a change is recognized by the modification time of its file.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import time

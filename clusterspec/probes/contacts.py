@@ -4,8 +4,6 @@ The run record stores them per scenario. They distinguish a scenario that used a
 its Kubernetes objects.
 """
 
-from __future__ import annotations
-
 import re
 from urllib.parse import urlsplit
 

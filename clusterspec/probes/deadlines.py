@@ -8,8 +8,6 @@ is recorded, and a failed scenario is reported as *unknown*.
 Compensation is off unless the target is a lab on this host. While it is off, every timeout is plain wall-clock time.
 """
 
-from __future__ import annotations
-
 import os
 import threading
 import time

@@ -1,7 +1,5 @@
 """Format observations as readable text."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from collections.abc import Set as AbstractSet
 from typing import cast

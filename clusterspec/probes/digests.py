@@ -1,7 +1,5 @@
 """Digests of secrets, which can be compared and printed."""
 
-from __future__ import annotations
-
 import hashlib
 
 _LENGTH = 12

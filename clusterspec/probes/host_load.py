@@ -6,8 +6,6 @@ uses every CPU, however long the queue is. The load average lags by a minute, an
 `probes.deadlines` extends timeouts by the lost time.
 """
 
-from __future__ import annotations
-
 import bisect
 import os
 import threading

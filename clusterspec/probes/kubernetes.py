@@ -4,8 +4,6 @@ Every function raises CannotObserve if the API is unreachable or returns an erro
 there are no objects. `api_health` and `can_write` observe the API itself, and return its failures as values.
 """
 
-from __future__ import annotations
-
 from clusterspec.probes.cluster.apiserver import (
     ApiHealth,
     HttpStatus,

@@ -1,22 +1,16 @@
 """Find the processes, namespaces, mounts and files that a lab left on this machine. Needs root to see them all."""
 
-from __future__ import annotations
-
 import os
 import re
+from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec._json_limits import load_json
 from clusterspec.jsonobjects import JsonObject, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.vantage import LocalVantage
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator
-
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import LocalVantage, Vantage
 
 LAB_ENV_VARIABLE = "CLUSTERSPEC_LAB"
 """The environment variable with the lab's name, which every process of a lab has."""

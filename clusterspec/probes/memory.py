@@ -3,8 +3,6 @@
 On Linux, they are memfd files. Elsewhere (macOS) the path is a named pipe, which a thread fills for each reader.
 """
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import ctypes
@@ -16,11 +14,8 @@ import secrets
 import shutil
 import tempfile
 import threading
+from collections.abc import Generator, Sequence
 from pathlib import Path
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
 
 _OWNER_ONLY_MODE = 0o600
 _MFD_CLOEXEC, _MFD_ALLOW_SEALING = 1, 2

@@ -4,20 +4,15 @@ A network failure says something about the target, so probes return it as a `Net
 `CannotObserve` if they could not make the observation at all.
 """
 
-from __future__ import annotations
-
 import errno
 import http.client
 import os
 import socket
 import ssl
+from collections.abc import Iterator
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from clusterspec.probes import deadlines
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
 
 
 class CleanupFailed(Exception):

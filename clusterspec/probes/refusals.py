@@ -11,8 +11,6 @@ Every probe that presents a credential does so inside `track_attempt`; for HTTP,
 The Kubernetes API is left out: it locks nothing, and its clients renew a token after a refusal.
 """
 
-from __future__ import annotations
-
 import fcntl
 import hashlib
 import hmac

@@ -1,13 +1,8 @@
 """Split shell scripts into words and options without running them."""
 
-from __future__ import annotations
-
 import contextlib
 import shlex
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
+from collections.abc import Iterator
 
 
 def split_words(script: str) -> Iterator[str]:

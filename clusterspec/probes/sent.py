@@ -4,8 +4,6 @@ The redactor listens, so that it can remove credentials that a response or error
 exec plugin, an auth provider or a login.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from collections.abc import Callable, Iterator, Mapping

@@ -1,12 +1,7 @@
 """Run observations concurrently, so that an unresponsive target does not delay the others."""
 
-from __future__ import annotations
-
+from collections.abc import Callable, Iterable
 from concurrent.futures import ThreadPoolExecutor
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable
 
 
 def map_concurrently[K, V](look: Callable[[K], V], places: Iterable[K], *, most: int = 1000) -> dict[K, V]:

@@ -3,8 +3,6 @@
 A connection is an ordinary `socket.socket`, which ssl, urllib3 and dnspython can use.
 """
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os

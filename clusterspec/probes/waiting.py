@@ -8,20 +8,15 @@ A wait stops immediately if a server rejects a credential (see `refusals`). In t
 does not count against the timeout (see `deadlines`).
 """
 
-from __future__ import annotations
-
 import math
 import time
+from collections.abc import Callable
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 
 from clusterspec.probes import deadlines, refusals
 from clusterspec.probes.describe import describe
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
 
 PROGRESS_DELAY_SECONDS = 2.0
 """Seconds before a wait reports progress."""

@@ -1,7 +1,5 @@
 """Lets probes and steps shorten a text without cutting through a secret, which might then go unrecognized."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Generator
 from contextlib import contextmanager

@@ -1,7 +1,5 @@
 """Finds the passwords inside a credential that is a file of settings, since a server may repeat one alone."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

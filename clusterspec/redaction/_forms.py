@@ -11,8 +11,6 @@ The less a secret resembles ordinary words, the more freely it is matched:
   also be in capitals.
 """
 
-from __future__ import annotations
-
 import re
 from bisect import bisect_left
 from collections.abc import Iterator

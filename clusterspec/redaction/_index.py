@@ -1,7 +1,5 @@
 """Replaces known secrets in a text. Its letters and digits (its key) select the candidates for `SecretForm`."""
 
-from __future__ import annotations
-
 import base64
 import re
 import unicodedata

@@ -4,8 +4,6 @@ A "reading" is a text after some rounds of decoding. The "key" of a text is its 
 which grouping, wrapping, quoting and a change of case leave unchanged.
 """
 
-from __future__ import annotations
-
 import html
 import re
 import string

@@ -6,8 +6,6 @@ text on both sides of each cut are looked up among them. A marker is replaced to
 `SecretForm` recognizes longer ends anywhere.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

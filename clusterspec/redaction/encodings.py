@@ -1,7 +1,5 @@
 """Generates and decodes the encodings in which a secret can appear in output."""
 
-from __future__ import annotations
-
 import base64
 import html
 import json

@@ -6,8 +6,6 @@ one of those words at an aligned offset. Only these candidates, and needles too 
 for.
 """
 
-from __future__ import annotations
-
 _WORD = 8
 _WINDOW = 2 * _WORD - 1
 """Any span of this many bytes contains a complete word that is aligned to a multiple of ``_WORD``."""

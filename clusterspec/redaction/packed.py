@@ -1,7 +1,5 @@
 """Unpacks archives and images, and rewrites them without secrets."""
 
-from __future__ import annotations
-
 import io
 import json
 import re

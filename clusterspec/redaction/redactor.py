@@ -12,8 +12,6 @@ A secret is "strong" if it has at least that many characters, and "weak" otherwi
 registered so far, so that text which was already scanned only needs to be searched for newer secrets.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import threading

@@ -4,8 +4,6 @@ Plain text is matched with regular expressions. In parsed JSON, field names also
 in a HAR file or browser trace, and the data of a Kubernetes Secret.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import re

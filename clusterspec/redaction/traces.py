@@ -7,8 +7,6 @@ redacted. Scripts are left out for their size: the trace viewer shows snapshots 
 # The records of a trace are JSON of any shape, without types.
 # pyright: basic
 
-from __future__ import annotations
-
 import io
 import json
 import re

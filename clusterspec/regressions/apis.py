@@ -4,8 +4,6 @@ The product behind each host is recognized by its container images. Each of its 
 kind of response is compared with the earlier run. `documents` then follows the URLs that the response publishes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from http import HTTPStatus
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Observe all signals, such as redirects, API paths and scrape targets, and compare them with an earlier run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The inputs that all sources of signals share."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Follows the URLs in OIDC and Matrix discovery documents, and in a registry's authentication challenge."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -11,8 +11,6 @@ Logs are read after the website requests, so that errors which those requests pr
 Quotations come from the snapshot, whose logs are redacted.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 A log store is recognized by its image and port, and a collector by its image or its /var/log mount.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from contextlib import suppress
 

@@ -8,8 +8,6 @@ A signal's memory names its Prometheus ("server"). A scrape job adds its "pool",
 label, and an alerting rule adds "alert". These keys also tell the earlier run's signals apart.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

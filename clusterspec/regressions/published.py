@@ -1,7 +1,5 @@
 """Observes the URLs that objects publish in their status: Flux webhooks, artifacts and other in-cluster addresses."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

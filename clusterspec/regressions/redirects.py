@@ -1,7 +1,5 @@
 """Observes where the http:// URL of each HTTPS website leads."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Rules for differences between an earlier run and the current one."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 REDIRECT_BROKEN = Rule(

@@ -1,7 +1,5 @@
 """The objects that the change under verification has edited."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import datetime
 from functools import cached_property

@@ -4,8 +4,6 @@ A source observes one family of signals. It receives its signals from the earlie
 removed on purpose. A signal that it cannot observe is "unknown": the earlier state is kept for the next run.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Convert each simulated bootstrap to the graph that the HTML report draws."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from itertools import pairwise

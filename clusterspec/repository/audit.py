@@ -1,7 +1,5 @@
 """Run rules against a repository, apply the waivers, and return a result for each rule."""
 
-from __future__ import annotations
-
 import signal
 import threading
 import time

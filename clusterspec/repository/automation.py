@@ -1,7 +1,5 @@
 """Find the Terraform blocks that create Tailscale or Headscale auth keys."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.repository.repository import Repository

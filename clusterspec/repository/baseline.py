@@ -5,8 +5,6 @@ Entries have no line numbers, so they survive unrelated edits. They do contain t
 needs an entry in ``compat/baseline_wording.toml``, or users' baselines stop matching.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

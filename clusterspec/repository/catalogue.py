@@ -1,7 +1,5 @@
 """Read the title and rationale of each repository rule from its Gherkin scenario."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from functools import cache

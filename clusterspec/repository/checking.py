@@ -1,7 +1,5 @@
 """Load a checkout's settings, waivers and baseline, and run its checks. Shared by the CLI and pytest."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime

@@ -4,8 +4,6 @@ A rule is called a ``Decision``, because it enforces a design decision; ``cluste
 rule is "enabled by name" when the user lists it explicitly instead of relying on the defaults.
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 import re

@@ -1,7 +1,5 @@
 """The dependency graph of a cluster's Flux Kustomizations, with depths and the critical path."""
 
-from __future__ import annotations
-
 import graphlib
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

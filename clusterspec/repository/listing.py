@@ -3,8 +3,6 @@
 ``together=False`` turns the grouping off.
 """
 
-from __future__ import annotations
-
 from collections.abc import Hashable, Iterable, Iterator, Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Find problems in a checkout that would make a bootstrap from scratch fail."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

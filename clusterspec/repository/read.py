@@ -5,8 +5,6 @@ last what Flux does not apply: Argo CD Applications, and "unused" manifests that
 Input that cannot be parsed or rendered is recorded as an ``UnreadFile`` instead of raising an error.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace

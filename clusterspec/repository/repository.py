@@ -1,7 +1,5 @@
 """The parsed and rendered content of a repository, which is the input of every rule."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field
 from fnmatch import fnmatchcase

@@ -9,8 +9,6 @@
     provided = ["Secret shop/*"]       # objects that get into the cluster by other means
 """
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import dataclass, replace

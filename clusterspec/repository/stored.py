@@ -1,7 +1,5 @@
 """Read a repository's settings, waivers and baseline files, which are TOML with a schema version."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Sequence
 from pathlib import Path

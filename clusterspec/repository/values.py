@@ -3,8 +3,6 @@
 Lines count from 1; files are POSIX paths relative to the repository's root.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field

@@ -14,8 +14,6 @@
 or is not needed fails the run: it would hide the next violation.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import re
 from collections.abc import Iterable, Iterator, Mapping

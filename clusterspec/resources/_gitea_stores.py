@@ -3,8 +3,6 @@
 A store that is disabled, or that an old version lacks, rejects the file and is left out of the canary.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Changes Kubernetes objects with JSON merge patches."""
 
-from __future__ import annotations
-
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.resources import objects

@@ -4,8 +4,6 @@ The identity provider does not notify applications when a user is deleted, so ea
 unreachable application does not fail the scenario; the next run removes the remaining accounts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping
 from dataclasses import dataclass
 from pathlib import Path

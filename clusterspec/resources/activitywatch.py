@@ -1,7 +1,5 @@
 """Creates temporary ActivityWatch buckets for scenarios."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Runs a backup CronJob on demand."""
 
-from __future__ import annotations
-
 from clusterspec.jsonobjects import get_list
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve

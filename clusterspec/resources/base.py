@@ -1,7 +1,5 @@
 """Base classes for the temporary resources that scenarios create and clean up."""
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Callable, Iterable, Iterator
 from typing import Any

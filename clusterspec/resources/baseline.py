@@ -4,8 +4,6 @@ The baseline is a JSON file next to the inventory. It contains no secrets and be
 "source", the system that they are read from, such as Vault, the DNS zone or RBAC.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from contextlib import ExitStack
 from dataclasses import dataclass, field

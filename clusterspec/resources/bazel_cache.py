@@ -1,7 +1,5 @@
 """Writes and reads test entries in a Bazel remote cache over HTTP. Entries cannot be deleted, only evicted."""
 
-from __future__ import annotations
-
 import hashlib
 import secrets
 from collections.abc import Mapping

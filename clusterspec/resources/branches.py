@@ -1,7 +1,5 @@
 """Creates temporary branches in the platform's Git repository. No other branch is changed."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

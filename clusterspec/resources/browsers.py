@@ -1,7 +1,5 @@
 """Manages this process's browser, and cleans up browsers that killed processes left running."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from contextlib import ExitStack

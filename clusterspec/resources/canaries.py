@@ -1,7 +1,5 @@
 """Writes and reads canaries: test data that is never removed, so that a later run can detect data loss."""
 
-from __future__ import annotations
-
 import contextlib
 import secrets
 import time

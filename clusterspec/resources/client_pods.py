@@ -4,8 +4,6 @@ Each pod belongs to a Job. No other controller adopts it, whatever its labels, a
 run is killed.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ The CronJob owns the Job, so its history limits remove the Job, even after a kil
 and logs are available for root cause analysis.
 """
 
-from __future__ import annotations
-
 import math
 import secrets
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ that pod, and then `restore`. Everything runs in the namespace of the backup Cro
 The pods run as Jobs, so Kubernetes removes them even if the run is killed.
 """
 
-from __future__ import annotations
-
 import copy
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Tests an rclone backup of Google Drive, using an idle pod with the backup CronJob's settings and volume."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping

@@ -3,8 +3,6 @@
 The label does not affect the object's behavior, and Flux restores it at the next reconciliation.
 """
 
-from __future__ import annotations
-
 from clusterspec.kube.flux import OWNER_NAME_LABEL
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import ownership

@@ -1,7 +1,5 @@
 """Temporarily stops a Deployment that Flux manages."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Generator
 from datetime import UTC, datetime

@@ -4,8 +4,6 @@ Such a program is called a "guest". Examples are a BitTorrent tracker or a Synct
 outside the cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass
 

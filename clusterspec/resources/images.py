@@ -4,8 +4,6 @@ In Harbor, each image gets its own public project so that nodes can pull it with
 each image is a tag in a shared repository. All images share one layer, so it is stored only once.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """Creates temporary Vault secrets under ``clusterspec/`` in the platform's KV engine."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut

@@ -3,8 +3,6 @@
 The Lease keeps other runs from deleting an active run's temporary resources as leftovers.
 """
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from collections.abc import Callable

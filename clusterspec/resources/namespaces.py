@@ -3,8 +3,6 @@
 Every object has the labels ``app.kubernetes.io/managed-by: clusterspec`` and the run's ID.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -3,8 +3,6 @@
 The `what` parameter describes the request in error messages.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -4,8 +4,6 @@ The old password is stored next to the new one, and the new one embeds the run's
 revert a killed run's change without overwriting a password that someone else has set since.
 """
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Creates test users at the identity provider, and removes them along with their application accounts."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable
 from pathlib import Path

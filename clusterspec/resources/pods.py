@@ -1,7 +1,5 @@
 """Kills platform pods, and creates idle pods from which scenarios test the pod network."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Switch machines off for a scenario, and on again afterwards."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import UTC, datetime
 

@@ -8,8 +8,6 @@ The kernel releases the lock when the process exits, even on SIGKILL. Another ru
 and kills the processes that use it. A folder is created under a hidden name, and renamed once it is locked.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import os

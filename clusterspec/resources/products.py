@@ -3,8 +3,6 @@
 The "products" are the systems listed in `SOURCES`. Their settings are compared with a baseline to detect drift.
 """
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Callable, Generator, Iterator
 from contextlib import ExitStack, contextmanager

@@ -5,8 +5,6 @@ Repositories left by a killed run are removed together with the user's account (
 A `visitor` is the signed-in user's HTTP session.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 A "run" is one execution of the test suite. Each resource name contains its creation time and the run's nonce.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 import time

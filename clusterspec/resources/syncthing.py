@@ -1,7 +1,5 @@
 """Shares a test folder between the cluster's Syncthing and a temporary instance, using their REST APIs."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 The cluster's qBittorrent downloads the torrent, which reveals the source address of its traffic.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 import secrets

@@ -1,7 +1,5 @@
 """Takes down a pod's VPN tunnel for a scenario. Cleanup deletes the pod so that it is recreated."""
 
-from __future__ import annotations
-
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import routes
 from clusterspec.probes.outcomes import CannotObserve

@@ -4,8 +4,6 @@ Clients run on a node and trust only the internal CA. They reach each server thr
 that its certificate covers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path

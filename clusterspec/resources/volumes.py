@@ -4,8 +4,6 @@ A volume with the Retain reclaim policy outlives the scenario's temporary namesp
 makes the provisioner remove the volume and its disk.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 
 from clusterspec.jsonobjects import get_mapping

@@ -1,7 +1,5 @@
 """Requests to JSON APIs over HTTP."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Restarts a workload, and runs a command in a pod. Neither is ever retried."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Creates temporary zones on the primary DNS server through the PowerDNS API."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Any
 

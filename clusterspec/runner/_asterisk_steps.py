@@ -1,7 +1,5 @@
 """Gives each `*` step the type of its definition, because Gherkin allows `*` in place of any keyword."""
 
-from __future__ import annotations
-
 import copy
 
 import pytest

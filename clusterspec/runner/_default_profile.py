@@ -1,7 +1,5 @@
 """Makes ``conformance`` the default profile of pytest in a user's suite, as it is for ``clusterspec run``."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec import suites

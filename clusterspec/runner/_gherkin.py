@@ -1,7 +1,5 @@
 """Extends pytest-bdd's parser with `*` as the first step, and recognises the language of a feature file."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

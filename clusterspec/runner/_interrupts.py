@@ -1,7 +1,5 @@
 """Ends the output of an interrupted run with a plain line instead of pytest's source location."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Distinguishes errors on the machine that runs clusterspec from errors that the cluster may have caused."""
 
-from __future__ import annotations
-
 import subprocess
 
 from clusterspec.inventory.problem import UserError

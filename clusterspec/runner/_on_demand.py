@@ -1,7 +1,5 @@
 """Decides whether a run loads all shared steps, or only those that its features use."""
 
-from __future__ import annotations
-
 import copy
 import re
 

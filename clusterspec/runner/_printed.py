@@ -1,7 +1,5 @@
 """Tells the summary of a run which failures the progress display has already printed in full."""
 
-from __future__ import annotations
-
 import pytest
 
 PRINTED_FAILURES = pytest.StashKey[set[str]]()

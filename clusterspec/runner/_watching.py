@@ -1,7 +1,5 @@
 """The stash keys through which ``run --watch`` replaces parts of a pytest session."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -4,8 +4,6 @@ The pytest-xdist workers record the printed causes in a shared file to avoid dup
 are not printed.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import time

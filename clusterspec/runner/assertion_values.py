@@ -1,7 +1,5 @@
 """Captures the values that a failed assertion compared, before pytest truncates them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, cast

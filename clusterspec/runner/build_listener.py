@@ -1,7 +1,5 @@
 """Prints progress while the platform is provisioned, and stores the results for the run's report."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from datetime import UTC, datetime
 

@@ -3,8 +3,6 @@
 This gives an old run the benefit of the current catalogue of known issues.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path

@@ -4,8 +4,6 @@ Root cause tracing considers everything that a scenario might depend on. Selecti
 application does not select the tests of DNS, certificates, the identity provider or other applications.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from functools import cached_property
 from pathlib import PurePosixPath

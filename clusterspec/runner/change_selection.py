@@ -7,8 +7,6 @@ scenarios expected to take longer than this many seconds, and ``--slow-ones`` na
 ``--journeys-of`` selects only its journeys.
 """
 
-from __future__ import annotations
-
 import argparse
 from dataclasses import replace
 from functools import partial

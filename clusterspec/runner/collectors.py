@@ -3,8 +3,6 @@
 Each collector takes the target and returns text; `fixtures.evidence` runs them with a time limit.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Mapping
 from functools import partial

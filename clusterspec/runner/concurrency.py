@@ -5,8 +5,6 @@ whenever a CPU is idle, so a scenario that only waits does not delay others. Whi
 limit drops below the base. A remote cluster gets a fixed limit, because local CPU load says nothing about it.
 """
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os

@@ -4,8 +4,6 @@ pytest-bdd silently uses the last matching definition: a module that redefines a
 in one module or a broad pattern beside an exact one each shadow another.
 """
 
-from __future__ import annotations
-
 import ast
 import inspect
 import re

@@ -3,8 +3,6 @@
 Gherkin reads every line between a heading and the first well-formed step as prose.
 """
 
-from __future__ import annotations
-
 import re
 import unicodedata
 from collections.abc import Callable, Iterator, Sequence

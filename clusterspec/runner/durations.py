@@ -8,8 +8,6 @@ checkouts can use them. Missing entries default to the reference durations shipp
 use the same values, because they must sort the scenarios identically.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import time

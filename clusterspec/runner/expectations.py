@@ -1,7 +1,5 @@
 """Combines the inventory's expectations with ``--strict-findings`` and ``--disable-rule``."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

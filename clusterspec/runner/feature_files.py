@@ -1,7 +1,5 @@
 """Detects the encoding of feature files, and feature files with a mistyped extension."""
 
-from __future__ import annotations
-
 import codecs
 import difflib
 from collections.abc import Iterator

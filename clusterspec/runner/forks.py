@@ -16,8 +16,6 @@ worker reports the inherited collection to the controller and then behaves like 
 Workers start as usual where a fork is not safe: outside Linux, in a process with threads, and with ``--no-forks``.
 """
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import gc

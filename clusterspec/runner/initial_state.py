@@ -1,7 +1,5 @@
 """Reads the cluster's images and objects at the start of a run, for comparison with the last passing run."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from functools import partial
 

@@ -3,8 +3,6 @@
 A variant such as ``--variant minimal`` builds only part of it and lists the scenarios that can still run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 import pytest

@@ -7,8 +7,6 @@ module.
 # pyright: reportPrivateUsage=false
 # ruff: noqa: SLF001
 
-from __future__ import annotations
-
 import glob
 import os
 import sys

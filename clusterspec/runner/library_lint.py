@@ -4,8 +4,6 @@ A step is recognized by the named groups of its pattern: "body_format" marks a s
 "response_part" one that reads the response, and "save_as" one that saves a value.
 """
 
-from __future__ import annotations
-
 import difflib
 import inspect
 import re

@@ -1,7 +1,5 @@
 """Analyses a scenario's library steps: whether they read, write or disrupt, and which hosts and objects they name."""
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Iterable, Iterator

@@ -4,8 +4,6 @@
 responses (``recorded``).
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterable
 from pathlib import Path

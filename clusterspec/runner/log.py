@@ -4,8 +4,6 @@ An observation is a value that a step has read from the cluster. It is stored as
 structured data for root cause analysis.
 """
 
-from __future__ import annotations
-
 import time
 import traceback
 from collections.abc import Callable

@@ -4,8 +4,6 @@ They are registered by this plugin rather than in pyproject.toml, because a user
 configuration.
 """
 
-from __future__ import annotations
-
 import pytest
 
 MARKERS = (

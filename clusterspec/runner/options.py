@@ -1,7 +1,5 @@
 """Declares the pytest options of a run and validates them before anything is built."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import ctypes

@@ -4,8 +4,6 @@ The host is the machine that runs the lab. Such a failure says nothing about the
 host is attached to the exception.
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.findings.finding import Finding, Found

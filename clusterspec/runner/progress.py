@@ -3,8 +3,6 @@
 The xdist controller displays the messages (``terminal.py``). Workers pass them through the run's shared folder.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Provides the per-process `Redactor`, which removes secrets from text before it is printed or stored."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.applications.catalogue import list_session_cookies

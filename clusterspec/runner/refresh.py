@@ -4,8 +4,6 @@ The secondary DNS server on the VPS copies the zone at its refresh interval, so 
 appear there are slow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 import pytest

@@ -1,7 +1,5 @@
 """Resolves the scenario selectors in the inventory's roadmap to scenario ids."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import replace

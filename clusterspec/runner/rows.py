@@ -7,8 +7,6 @@ For example, a table tagged ``@each:pool`` gets one row per address pool: each w
 and the scenario of an application that the inventory lacks is *unsupported*.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
 

@@ -9,8 +9,6 @@ The sources are, from most to least relevant:
 5. nodes and the pod network, if its steps mention them.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from fnmatch import fnmatchcase

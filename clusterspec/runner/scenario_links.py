@@ -1,7 +1,5 @@
 """Links a collected scenario to the hosts and objects that it names, or that it contacted in an earlier run."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace

@@ -4,8 +4,6 @@ The phases of a run are repository checks (``decision``), provisioning (``bootst
 (``conformance``) and tests that break and restore something (``disruptive``).
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterable, Mapping
 from pathlib import Path

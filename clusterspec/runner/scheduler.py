@@ -5,8 +5,6 @@ blocked one. Here, the controller dispatches whenever a scenario ends or a CPU b
 `pytest_runtestloop`, because xdist's loop does not start a test until it knows the next one.
 """
 
-from __future__ import annotations
-
 import contextlib
 import threading
 import time

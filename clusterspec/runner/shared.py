@@ -15,8 +15,6 @@ The files are removed after the run. They may contain secrets, so the folder is 
 ``flock`` is used directly, because locks must be shared or exclusive, and acquired all together or not at all.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import json

@@ -5,8 +5,6 @@ needs, the general "conditions" scenario reports the group's findings instead. A
 that may not list some kinds.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 import pytest

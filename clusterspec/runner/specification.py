@@ -3,8 +3,6 @@
 Each check yields a `LintProblem` per error, with its location and a message that suggests the fix.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Lets the live progress display, which writes from its own thread, share the terminal with pytest."""
 
-from __future__ import annotations
-
 import contextlib
 import io
 import os

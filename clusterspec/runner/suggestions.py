@@ -1,7 +1,5 @@
 """Suggests corrections for a step that has no definition."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator, Sequence

@@ -3,8 +3,6 @@
 The display shows a run as a sequence of stages: building the lab, each phase of scenarios, and removing the lab.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections import Counter
 from collections.abc import Collection, Generator, Iterator, Mapping, Sequence

@@ -3,8 +3,6 @@
 The summary after the run already says what failed and why. The report contains every traceback.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from pathlib import Path
 from typing import Any

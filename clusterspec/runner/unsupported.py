@@ -4,8 +4,6 @@ On a generic cluster most scenarios are unsupported, and formatting their traceb
 time.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator
 from typing import Any
 

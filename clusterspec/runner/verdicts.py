@@ -12,8 +12,6 @@ The failure of a planned scenario is reported as *planned*, unless the test code
 pytest counts *fail*, *unknown* and *not run* as failed, so that its exit status, its JUnit file and every plugin agree.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ A callback receives the description of the condition (``expected``), the latest 
 waited so far (``elapsed``) and the timeout in seconds (``within``).
 """
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.probes.waiting import Progress

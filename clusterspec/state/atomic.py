@@ -1,7 +1,5 @@
 """Atomic file writes: a reader sees the old or the new content, even if the writer is killed."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Versioned file formats. The version is stored under the key ``schema``, and defaults to 1."""
 
-from __future__ import annotations
-
 import json
 import zlib
 from collections.abc import Callable, Mapping

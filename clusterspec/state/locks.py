@@ -1,7 +1,5 @@
 """Lets one process at a time change a stored file."""
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 from collections.abc import Generator

@@ -4,8 +4,6 @@ The failed request is sent again, directly to a backend pod. If the pod returns 
 If it responds normally, the route is at fault.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import replace
 from http import HTTPStatus

@@ -16,8 +16,6 @@ If the lab's host was overloaded, only the overload is reported, because the res
 issues. An error on the machine that runs the scenario gets no cause at all.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

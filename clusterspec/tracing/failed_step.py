@@ -3,8 +3,6 @@
 They are inferred from the step's text and observed values, so custom steps need not declare anything.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import re

@@ -1,7 +1,5 @@
 """Explain why no Gateway listener accepts a route. Not every controller reports this in the status."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.diagnosis.website_rules import NO_LISTENER

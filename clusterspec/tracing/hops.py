@@ -4,8 +4,6 @@ A request from the internet passes these hops: the DNS resolver, the VPS, the tu
 network, the ingress VIP and the ingress controller.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, replace
 from http import HTTPStatus

@@ -3,8 +3,6 @@
 A path lists the network hops (DNS, VIP and so on) and the Kubernetes objects that lead from a symptom to its cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Finds the cause of a failed website request along its path: DNS, IP, Gateway, listener, route, Service, pod."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from itertools import takewhile

@@ -4,8 +4,6 @@ A cause is the first network hop at which a request fails, or the deepest findin
 the step depends on.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -4,8 +4,6 @@ The failed request is repeated to find the network hop (DNS, proxy, VIP or ingre
 the cause may be inside the cluster (`Trace.inside`), the route, Service and pods are examined next.
 """
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Selects the CronJobs that ``--run-cronjobs`` runs, so that the option and the advice to use it agree."""
 
-from __future__ import annotations
-
 from clusterspec.changes import Difference
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot

@@ -1,7 +1,5 @@
 """Finds the warnings that controllers and applications have issued about changed objects, where no rule applies."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from contextlib import suppress

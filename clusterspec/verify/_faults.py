@@ -1,7 +1,5 @@
 """Merges the problems that one change caused into a single entry, which lists the other problems as effects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace
 

@@ -1,7 +1,5 @@
 """Corrects the `fixes` of state files up to release 0.4.0, which recorded commits that had fixed nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from itertools import takewhile
 

@@ -1,7 +1,5 @@
 """Recognizes a revert in the cluster, by comparing fields with the values that a change replaced."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from clusterspec.changes import Difference, FieldChange, Fingerprint, suspect_fields

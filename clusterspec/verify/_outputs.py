@@ -1,7 +1,5 @@
 """Determines whether a controller has produced new output for a changed object, which stays Ready on its old output."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 
 from clusterspec import text

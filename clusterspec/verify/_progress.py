@@ -1,7 +1,5 @@
 """Summarizes Flux or Argo CD sync progress as a count, because a commit reconciles many unrelated objects."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 
 from clusterspec import text

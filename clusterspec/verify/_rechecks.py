@@ -1,7 +1,5 @@
 """Searches the saved runs for the state of each stored problem that a verification did not report."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice

@@ -1,7 +1,5 @@
 """Decides which changed objects stay open after a verification. `_records` describes their use."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass
 from datetime import timedelta

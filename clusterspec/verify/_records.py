@@ -9,8 +9,6 @@ Suppose that push 1 edits a CronJob, and that push 2 edits something else:
 4. `_record_updates` drops the record once a Job has completed, or the CronJob is back in its old state.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
 from functools import cached_property

@@ -1,7 +1,5 @@
 """Decides which findings and unchecked items (gaps) are relevant to a change."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

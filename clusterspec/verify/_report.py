@@ -4,8 +4,6 @@ A run is saved before the verdict is known. It lists each finding on its own, an
 problems that make a revert command unsafe.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Decides whether an earlier problem has gone. Its absence from a result is not enough: the result must cover it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from typing import Literal

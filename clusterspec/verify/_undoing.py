@@ -3,8 +3,6 @@
 For example, a commit fixes a Service and so uncovers a wrong password. Reverting it would break the Service again.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

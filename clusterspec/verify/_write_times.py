@@ -1,7 +1,5 @@
 """Determines when an edited ConfigMap or Secret was written. Secrets are usually not read, so this is an estimate."""
 
-from __future__ import annotations
-
 from datetime import datetime
 
 from clusterspec import text

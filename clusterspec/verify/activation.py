@@ -1,7 +1,5 @@
 """Determines whether the new version of a changed object has run. A test of old pods says nothing about a change."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from clusterspec.changes import Difference, Fingerprint, suspect_fields

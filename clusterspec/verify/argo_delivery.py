@@ -1,7 +1,5 @@
 """Tracks how far each Argo CD Application has progressed in syncing a commit."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from datetime import datetime

@@ -4,8 +4,6 @@ It also finds changes that Argo CD does not apply by itself: edited sync hooks, 
 and files outside the manifest-generate-paths annotation. A `FileSet` value of None means that the files are unknown.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable, Iterator, Sequence

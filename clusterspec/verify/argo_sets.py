@@ -4,8 +4,6 @@ An ApplicationSet reports no revision, so its generated Applications are examine
 Git generator matches (a "generator path") yields an Application, which must be created, updated or deleted with it.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence

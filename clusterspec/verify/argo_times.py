@@ -4,8 +4,6 @@ Some Application statuses, such as a comparison error, name no revision. ``clust
 timestamps with these estimates to decide whether they reflect the commit.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from datetime import UTC, datetime, timedelta

@@ -8,8 +8,6 @@ ruled out, so that those edits are candidates too. A "repair" is an edit to an o
 problem; it may only have uncovered the new problem. A `FindingOrigin` is false if nothing was found.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass, replace

@@ -5,8 +5,6 @@ that commit. Otherwise it is the last run in which the objects differed, so a ch
 change. A repeated verification reuses the baseline of the first one, and so gives the same result.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -5,8 +5,6 @@ attribution, and is "carried" if it predates the current change. One that was no
 result or a revert shows that it is gone. Verifications with the same baseline concern the same change.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice

@@ -4,8 +4,6 @@ Flux builds from an artifact: the archive that a source produces. Files can be c
 example by a GitRepository include.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterable, Mapping

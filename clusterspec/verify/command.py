@@ -4,8 +4,6 @@ An example is ``clusterspec verify -- helm upgrade …``. In this module, ``word
 ``access`` is the kubeconfig context of the verified cluster, and an identity is the unique id of a cluster.
 """
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Mapping, Sequence

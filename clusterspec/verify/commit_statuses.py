@@ -1,7 +1,5 @@
 """Sets a commit status on Gitea, Forgejo or GitHub, which share this API."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

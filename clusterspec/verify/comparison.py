@@ -13,8 +13,6 @@ A fingerprint summarizes the cluster's objects at one time. A snapshot check is 
 rules on those objects.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 from datetime import timedelta

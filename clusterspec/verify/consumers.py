@@ -4,8 +4,6 @@ A source is a repository that the cluster fetches. A consumer is an object that 
 Kustomization, HelmRelease, Application or ApplicationSet.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 from datetime import datetime

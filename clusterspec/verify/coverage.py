@@ -1,7 +1,5 @@
 """Change coverage: the strongest evidence that each changed object works, and its presentation."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any, Literal

@@ -1,7 +1,5 @@
 """Determines how well each changed object was tested, and suggests how to test the objects that were not."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Sequence
 from dataclasses import replace
 

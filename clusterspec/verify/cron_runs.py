@@ -1,7 +1,5 @@
 """Runs each changed CronJob once, for ``clusterspec verify --run-cronjobs``."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec.changes.batch_rules import CHANGED_CRON_JOB_FAILED

@@ -1,7 +1,5 @@
 """Reports what a change did to persistent data, with the responsible commit."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import dataclass, replace
 from itertools import islice

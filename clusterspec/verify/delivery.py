@@ -1,7 +1,5 @@
 """Gives ``clusterspec verify`` one view of the Git sources and sync states of both Flux and Argo CD."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 ``clusterspec verify`` uses them to tell new problems from existing ones.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, field

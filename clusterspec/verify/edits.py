@@ -3,8 +3,6 @@
 ``clusterspec verify`` uses this to decide which Kustomizations and HelmReleases must reconcile.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ A Kustomization's reported `SyncStage` is corrected three times: for dependencie
 and variables that it has not read yet, and for files or objects that Flux has ignored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping, Sequence
 from dataclasses import replace
 from datetime import timedelta

@@ -4,8 +4,6 @@ Such an object (a consumer) is affected by changed files in its source, by edits
 edits of the ConfigMaps and Secrets that it reads.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import dataclass
 from datetime import datetime

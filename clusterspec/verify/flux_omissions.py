@@ -3,8 +3,6 @@
 ``clusterspec verify`` must not report such a change as applied. The Kustomization's stage is therefore set to "held".
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from dataclasses import replace

@@ -3,8 +3,6 @@
 Each ``_check_*`` function returns a `Lag`, or None if it finds no delay.
 """
 
-from __future__ import annotations
-
 import posixpath
 from collections.abc import Iterator, Sequence
 

@@ -4,8 +4,6 @@ A source can be built from others: a HelmChart from a GitRepository, a GitReposi
 ExternalArtifact by an ArtifactGenerator.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Literal

@@ -5,8 +5,6 @@ counts if its digest of the values differs from the baseline's. A producer is an
 from which a controller writes a Secret.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The "before" step saves the id of its run in the nightly state file (``config.me
 same selection of scenarios (the profile) and advises whether to keep or undo the upgrade.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import replace
 

@@ -3,8 +3,6 @@
 The nightly heartbeat and metrics are not updated, because that would hide that the nightly runs have stopped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 
 import apprise

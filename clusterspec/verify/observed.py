@@ -1,7 +1,5 @@
 """Summarizes in one line what ``clusterspec verify`` checked and what it skipped."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from clusterspec import text

@@ -1,7 +1,5 @@
 """Polls the few resource kinds that show whether a sync or rollout is in progress."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 

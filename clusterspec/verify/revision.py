@@ -1,7 +1,5 @@
 """The commit under verification, and read-only Git queries about it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 ``clusterspec verify`` waits for these before it reports. The temporary objects of scenarios are ignored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

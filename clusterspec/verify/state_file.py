@@ -3,8 +3,6 @@
 Saved runs cannot serve this purpose: frequent checks prune them, and they do not contain the verdict of ``verify``.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass, field, fields

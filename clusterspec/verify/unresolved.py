@@ -4,8 +4,6 @@ That is so if an earlier verification reported it, if it came with a change that
 been edited since. Otherwise a failed fix, or a check between a change and ``verify``, would turn the verdict green.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 from itertools import islice

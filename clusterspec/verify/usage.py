@@ -4,8 +4,6 @@ A request uses the route, Service, workload and configuration behind its host, a
 configured to call in its own namespace. Creating a resource uses the controller that acts on it.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -8,8 +8,6 @@ or sooner once nothing has changed for `HOLD_SECONDS`. The wait ends if the snap
 nothing is pending. A failed ("stuck") object is not waited for, except for a short time in which it may recover.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, field, replace

@@ -1,7 +1,5 @@
 """Checks the websites for ``clusterspec verify``, and retries while a new failure may be transient."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from contextlib import suppress
 

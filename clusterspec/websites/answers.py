@@ -3,8 +3,6 @@
 After a failure, the request is repeated directly at a pod to tell application errors from proxy errors.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from http import HTTPStatus

@@ -4,8 +4,6 @@ The baseline lists the objects and settings that a cluster has, so that a later 
 `probes.settings.holdings` provides the general part.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from clusterspec.findings.ref import Ref

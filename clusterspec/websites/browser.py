@@ -1,7 +1,5 @@
 """Fetch a page like a browser without a session, following redirects among the published hosts."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Callable

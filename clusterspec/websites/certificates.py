@@ -1,7 +1,5 @@
 """Check that a host presents a valid certificate that is not about to expire, at every IP address."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

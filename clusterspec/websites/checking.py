@@ -3,8 +3,6 @@
 The results are returned as scenario records, so that reports treat them like those of a pytest run.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Lists the requirements that every website of the cluster must meet, and evaluates them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 

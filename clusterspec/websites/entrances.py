@@ -1,7 +1,5 @@
 """Finds the URLs of the cluster's websites at which an SSO login may start."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from clusterspec.health import Ref

@@ -1,7 +1,5 @@
 """Find the scripts and style sheets that a page needs in order to render."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from html.parser import HTMLParser

@@ -5,8 +5,6 @@ at the addresses of the public hosts. It is exposed if the response matches its 
 control). A host with "mixed listeners" also has a non-internal listener, but resolves only to private addresses.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Check that every path protected by a policy, middleware or annotation requires a login."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from http import HTTPStatus

@@ -5,8 +5,6 @@ callback. This module fetches the current entries of each host, and reports thos
 or path that has no route any more, and that nothing links to, is assumed to be removed on purpose.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Checks that every hostname of the cluster's Ingresses and routes resolves in DNS."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -3,8 +3,6 @@
 A check yields `HostPassed`, `HostNotChecked` or, if it fails, a `Finding`.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 from dataclasses import dataclass, replace

@@ -4,8 +4,6 @@ Each request is compared with a plain request through the proxy, and with the sa
 Requests use a path that no application has, so that nothing is changed.
 """
 
-from __future__ import annotations
-
 import base64
 import secrets
 from collections.abc import Iterator, Mapping

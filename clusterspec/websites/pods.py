@@ -3,8 +3,6 @@
 The website checks compare the pod's response with the proxy's to find out which of the two causes a failure.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace
 from http import HTTPStatus

@@ -3,8 +3,6 @@
 Scenarios compare this list with the websites that the inventory declares.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable
 

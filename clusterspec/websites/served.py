@@ -1,7 +1,5 @@
 """Record what each host served, so that the next run can detect regressions."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Follow each SSO login from the website to the identity provider and back to the callback, without credentials."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Send requests to the websites that a cluster publishes, and cache the responses for all website checks."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from functools import cached_property
 

@@ -1,7 +1,5 @@
 """The anonymous client that checks websites: its vantage points, trusted CAs and permissions."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from ipaddress import ip_address, ip_network

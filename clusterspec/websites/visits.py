@@ -1,7 +1,5 @@
 """The first requests to a host: a DNS lookup, then a TLS handshake and one page per IP address."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Finds the kubeconfig contexts that a user-supplied command would use, and the clusters behind them."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import shlex

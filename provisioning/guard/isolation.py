@@ -3,8 +3,6 @@
 A context switch therefore cannot redirect the command to another cluster.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

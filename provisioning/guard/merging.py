@@ -3,8 +3,6 @@
 A command may write to its private copy (see `isolation`), for example to store a rebuilt cluster's credentials.
 """
 
-from __future__ import annotations
-
 import copy
 import hashlib
 import itertools

@@ -4,20 +4,14 @@ Every `put_…` creates what is missing and changes what differs, so that it can
 Source: Keycloak 26, Admin REST API.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterable, Mapping
+from typing import Any, cast
 from urllib.parse import quote
 
-from clusterspec.jsonobjects import get_mapping
+from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.provisioning.identity.common import Person
 from clusterspec.provisioning.identity.keycloak_api import KeycloakApi
 from clusterspec.provisioning.secret import Secret
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from clusterspec.jsonobjects import JsonObject
-    from clusterspec.provisioning.identity.common import Person
 
 _MAX_RESULTS = "1000"
 

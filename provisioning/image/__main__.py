@@ -1,7 +1,5 @@
 """A legacy alias of ``clusterspec lab image``. Exit status: 0, or 1 after an error."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Sequence

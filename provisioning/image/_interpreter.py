@@ -1,7 +1,5 @@
 """The Python interpreter of the image."""
 
-from __future__ import annotations
-
 import sys
 import tomllib
 from pathlib import Path

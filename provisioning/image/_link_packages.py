@@ -5,8 +5,6 @@
 It is a separate script for the same reasons as the lab's `download.py`, and uses the same mirror.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

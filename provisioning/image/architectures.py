@@ -1,7 +1,5 @@
 """The CPU architectures of the image. The build runs on amd64, and emulates arm64 to install Debian's packages."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterspec.inventory.problem import UserError

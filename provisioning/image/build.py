@@ -3,8 +3,6 @@
 Layers are cached, so a change rebuilds only the changed layer and the layers above it.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

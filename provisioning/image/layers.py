@@ -3,8 +3,6 @@
 From least to most frequently changed, they are Debian packages, Python with its packages, and this Git checkout.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

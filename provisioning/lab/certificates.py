@@ -1,10 +1,8 @@
 """Create X.509 CAs for the lab, and issue certificates with them."""
 
-from __future__ import annotations
-
 import datetime as dt
 import ipaddress
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
@@ -13,9 +11,6 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 from clusterspec.probes.cluster import labs
 from clusterspec.probes.pki.certificates import parse_private_key
-
-if TYPE_CHECKING:
-    from pathlib import Path
 
 PrivateKey = ec.EllipticCurvePrivateKey | rsa.RSAPrivateKey
 VALIDITY = dt.timedelta(days=365)

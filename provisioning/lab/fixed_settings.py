@@ -4,8 +4,6 @@ The lab is built from the manifests in platform/k8s, so its inventory cannot fre
 and address pools. pins.toml lists the available Kubernetes versions.
 """
 
-from __future__ import annotations
-
 from clusterspec.inventory import Inventory, load
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import pins

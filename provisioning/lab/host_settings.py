@@ -1,7 +1,5 @@
 """Adjust the host's kernel settings for the lab. The changes last until a reboot."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Check whether the lab can be built on this machine, and report everything that is missing at once."""
 
-from __future__ import annotations
-
 import os
 import shutil
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Show the progress of a lab build that is not part of a test run."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 from collections.abc import Generator

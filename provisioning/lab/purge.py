@@ -4,8 +4,6 @@ The cache folder comes from an environment variable, so it could be a checkout o
 Therefore only entries that the cache demonstrably created are removed.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import re

@@ -3,8 +3,6 @@
 Reports list them, so that readers know which products were not really tested.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from functools import cache

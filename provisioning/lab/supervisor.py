@@ -4,17 +4,12 @@ A machine's supervision folder is on its disk, so this works from outside the ma
 program, and every boot starts it again.
 """
 
-from __future__ import annotations
-
 import shlex
 import shutil
 import subprocess
+from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
+from pathlib import Path
 
 LOG_BYTES = 20_000_000
 _STATUS_FIELDS = "up,wantedup,updownfor,pid,exitcode,signal"

@@ -4,8 +4,6 @@ Every process, namespace, cgroup and file of a lab carries the lab's name, so no
 cleanup (sweep) can be interrupted and repeated.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

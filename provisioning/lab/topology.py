@@ -4,18 +4,11 @@ A *network* is one Ethernet segment (a bridge in a namespace of its own); a *hos
 segments. `network.py` creates the links from these values, `machine.py` the hosts.
 """
 
-from __future__ import annotations
-
 import ipaddress
+from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
-from clusterspec.inventory import Strict
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from clusterspec.inventory import Inventory
+from clusterspec.inventory import Inventory, Strict
 
 LAN_MTU = 1500
 TAILNET_MTU = 1280

@@ -3,8 +3,6 @@
 The agreement is stored next to the rebuild's journal.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Callable, Mapping, Sequence

@@ -4,8 +4,6 @@ These checks apply when `clusterspec rebuild` uses the user's own destroy comman
 confirmed plan. Its "delivered" entry lists the Flux and Argo CD resources that were ready before the destroy.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 
 from clusterspec.inventory.problem import Refusal, UserError

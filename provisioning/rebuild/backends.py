@@ -4,8 +4,6 @@
 come from the environment: https://opentofu.org/docs/language/settings/backends/configuration/.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Iterator, Mapping

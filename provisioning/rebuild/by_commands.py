@@ -5,8 +5,6 @@ and the plan is compared with the live cluster once more. This module only prepa
 the phases that the journal does not show as done.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from enum import Enum, auto
 

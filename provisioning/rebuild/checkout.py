@@ -1,7 +1,5 @@
 """The user's Git checkout. It must match the upstream branch, to which Flux's Terraform provider also pushes."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Mapping

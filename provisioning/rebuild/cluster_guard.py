@@ -9,8 +9,6 @@ Before each command, every kubeconfig context that the command would use is chec
    is creating the replacement or the user has built one by hand.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import os

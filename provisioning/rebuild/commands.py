@@ -1,7 +1,5 @@
 """Runs a rebuild's destroy or bootstrap command, and saves its exit status even if this process is killed."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import os

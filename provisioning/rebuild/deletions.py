@@ -3,8 +3,6 @@
 Results never contain values from the plan, except for the Kubernetes kinds listed here.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ cluster, or the destroy would delete it. If a location is uncertain ("doubt"), t
 the inventory's `rebuild.outside`. That setting has no effect on a dependency known to be inside the cluster.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Some resources only run a cleanup command when they are destroyed. If that comma
 setting lists the resource, the resource is forgotten (`terraform state rm`) and the destroy is retried.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass, replace

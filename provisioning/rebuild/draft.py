@@ -3,8 +3,6 @@
 Each folder with a Terraform state becomes a layer.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -3,8 +3,6 @@
 A plan contains secrets, so this module reports only addresses, types and attribute names.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The plan is the JSON of `tofu show -json` or `terraform show -json`, format 1.x:
 https://developer.hashicorp.com/terraform/internals/json-format. OpenTofu omits the `complete` field.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

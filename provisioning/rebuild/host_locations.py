@@ -3,8 +3,6 @@
 `clusterspec rebuild` uses this to detect servers, such as a Git server, that would be destroyed with the cluster.
 """
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

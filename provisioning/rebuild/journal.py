@@ -6,8 +6,6 @@ are "consent" (a confirmed plan), "begins" and "done" (a phase), "process" (the 
 or 0) and "built" (the identity of the new cluster).
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import json

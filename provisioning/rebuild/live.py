@@ -1,7 +1,5 @@
 """Queries the running cluster during a rebuild: its identity, the data at risk, and its readiness."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

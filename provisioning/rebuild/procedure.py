@@ -4,8 +4,6 @@ With Terraform layers, the command must recreate every ephemeral layer, and its 
 it did. With the user's own destroy command (`RebuildContext.by_commands`), only the exit status is known.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The provider that destroys and rebuilds a user's cluster (`--target=terraform`)."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 

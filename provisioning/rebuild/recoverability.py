@@ -4,8 +4,6 @@ The assessment is part of the plan that the user confirms before `clusterspec re
 one entry, such as a PVC or a database, in the table that `clusterspec backups` prints.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from typing import Any
 

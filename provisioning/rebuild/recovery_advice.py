@@ -5,8 +5,6 @@ Both are derived from the phases that the journal records: the destroy, "residue
 true, resources may have been destroyed, and the rebuild can only be resumed.
 """
 
-from __future__ import annotations
-
 import shlex
 from collections.abc import Sequence
 from pathlib import Path

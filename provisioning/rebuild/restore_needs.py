@@ -5,8 +5,6 @@ whether the user has a copy or a fallback elsewhere. The lines contain no counts
 same between planning and confirmation.
 """
 
-from __future__ import annotations
-
 import contextlib
 import re
 from collections.abc import Iterator

@@ -8,8 +8,6 @@ waits for the nodes and "services" for the workloads. "again" checks that a new 
 "judge" reads the marker values back.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field

@@ -6,8 +6,6 @@ In every function, `variables` supplies the environment of the commands. It is a
 context manager with the environment for a given command, or None to inherit this process's environment.
 """
 
-from __future__ import annotations
-
 import secrets
 import subprocess
 from collections.abc import Callable, Mapping, Sequence

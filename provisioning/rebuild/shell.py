@@ -1,7 +1,5 @@
 """Loads the user's shell environment and checks that a rebuild's bootstrap command (the procedure) can start in it."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The resources that a rebuild operates on, and its preflight checks."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 from collections.abc import Callable, Generator, Iterator

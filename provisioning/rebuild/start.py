@@ -1,7 +1,5 @@
 """The only entry point to a rebuild. It requires the cluster's name and the hash of the reviewed plan."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Generator
 

@@ -3,8 +3,6 @@
 Only local states are read: https://opentofu.org/docs/language/settings/backends/local/.
 """
 
-from __future__ import annotations
-
 import fcntl
 import hashlib
 import json

@@ -4,8 +4,6 @@ Only addresses, actions, times and summaries are extracted, because other fields
 described at https://developer.hashicorp.com/terraform/internals/machine-readable-ui.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from datetime import datetime

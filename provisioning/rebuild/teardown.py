@@ -3,8 +3,6 @@
 The journal records which confirmed plans have already been used.
 """
 
-from __future__ import annotations
-
 import time
 from contextlib import suppress
 from http import HTTPStatus

@@ -3,8 +3,6 @@
 The terms are saved as a `RebuildPlan`, and are compared with the live cluster again just before the destroy.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import secrets

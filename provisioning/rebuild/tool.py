@@ -3,8 +3,6 @@
 Commands run only in ephemeral layers.
 """
 
-from __future__ import annotations
-
 import contextlib
 import fcntl
 import hashlib

@@ -3,8 +3,6 @@
 Results contain only attribute names, because values may be secrets.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Types are named PROVIDER_QUALIFIERS_NOUN, so the last word decides: `hcloud_serv
 `hcloud_server_network` is not. If the name is inconclusive, the attributes decide.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -4,8 +4,6 @@ The command is interrupted at most once, is never killed, and keeps running if t
 during an apply leaves objects that are missing from its state.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

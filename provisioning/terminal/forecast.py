@@ -4,8 +4,6 @@ Each stage has an expected duration. The ratio of actual to expected time for fi
 estimate for all remaining work.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field

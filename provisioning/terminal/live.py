@@ -1,7 +1,5 @@
 """Draws a command's progress below its terminal output. Text is never interpreted as `rich` markup."""
 
-from __future__ import annotations
-
 import os
 from typing import TextIO
 

@@ -4,8 +4,6 @@ They cover building and testing the lab. ``python -m bench.durations`` regenerat
 newest run and the artifact cache.
 """
 
-from __future__ import annotations
-
 import functools
 import hashlib
 import json

@@ -1,7 +1,5 @@
 """A snapshot of a command's progress."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 

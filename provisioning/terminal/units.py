@@ -1,7 +1,5 @@
 """Shows the progress of a lab build, with one line for each unit."""
 
-from __future__ import annotations
-
 import math
 from collections.abc import Collection
 

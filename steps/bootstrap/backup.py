@@ -3,8 +3,6 @@
 The steps in `restore.py` later check that the rebuilt platform can restore them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -3,8 +3,6 @@
 Layer 00 is the persistent Terraform layer. It holds the key pair with which the new cluster decrypts SealedSecrets.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Steps that check that the bootstrap started every component after its dependencies were ready."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from datetime import UTC, datetime
 from itertools import pairwise

@@ -4,8 +4,6 @@ The steps in `backup.py` made the backups. A user's subject is the OIDC `sub` cl
 bootstraps the cluster and is unrelated to the identity provider.
 """
 
-from __future__ import annotations
-
 from functools import partial
 
 from pytest_bdd import given, scenarios, then, when

@@ -1,7 +1,5 @@
 """Rules reported by the bootstrap, destroy and rebuild steps."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 UNIT_NOT_READY = Rule(

@@ -1,7 +1,5 @@
 """Steps that check that Flux or Argo CD changes nothing when it applies the same commit again."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from pytest_bdd import given, scenarios, then, when

@@ -1,7 +1,5 @@
 """Steps that check that the bootstrap is idempotent: running it a second time changes nothing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 

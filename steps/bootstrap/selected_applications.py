@@ -1,7 +1,5 @@
 """Steps that check that a request through the ingress reaches each selected application."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from functools import partial
 

@@ -3,8 +3,6 @@
 Each must stay valid for `cluster.days_left` days, as set in the inventory.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

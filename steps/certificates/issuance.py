@@ -1,7 +1,5 @@
 """Steps that check that every website has a valid certificate from the selected ACME environment."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime, timedelta
 

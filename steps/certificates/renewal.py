@@ -4,8 +4,6 @@ To observe a renewal, one scenario sets `renewBefore` to a few seconds less than
 `first` fixture is the TLS handshake from before that renewal.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 

@@ -3,8 +3,6 @@
 The steps switch a temporary copy of the ClusterIssuer, so real websites are unaffected.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

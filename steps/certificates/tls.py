@@ -3,8 +3,6 @@
 Both connect from the internet to the VPS.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Steps that check that no GitOps tool manages the CNI plugin, which belongs to the infrastructure."""
 
-from __future__ import annotations
-
 import re
 
 from pytest_bdd import given, scenarios, then

@@ -1,7 +1,5 @@
 """Rules reported by the steps that check architecture decisions on a running cluster."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 CNI_MANAGED_BY_GITOPS = Rule(

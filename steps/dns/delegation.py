@@ -1,7 +1,5 @@
 """Steps that check that the parent DNS zone delegates the cluster's domain to the VPS."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from ipaddress import IPv4Address
 

@@ -3,8 +3,6 @@
 external-dns marks each record that it manages with an ownership TXT record.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

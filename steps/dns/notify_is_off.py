@@ -1,7 +1,5 @@
 """Steps that check that PowerDNS sends no DNS NOTIFY messages, by its settings, a packet capture and metrics."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when

@@ -3,8 +3,6 @@
 The `copy` fixture is the IP address of a temporary copy of CoreDNS that cannot reach public resolvers.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from pytest_bdd import given, parsers, scenarios, then

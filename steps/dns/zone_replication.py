@@ -4,8 +4,6 @@ The last steps create a path MTU black hole, in which large packets are dropped 
 probing lets a transfer complete.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 
 from pytest_bdd import given, parsers, scenarios, then, when

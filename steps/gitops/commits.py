@@ -3,8 +3,6 @@
 The scenarios push to a temporary branch, and create their own GitRepository and Kustomizations.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

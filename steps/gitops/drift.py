@@ -3,8 +3,6 @@
 The scenario edits the label that names an object's Kustomization, and waits for Flux to restore it.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import timedelta
 

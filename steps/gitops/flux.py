@@ -1,7 +1,5 @@
 """Steps that check that Flux is healthy and has applied the latest commit of the platform's Git repository."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from datetime import UTC, datetime, timedelta
 from functools import partial

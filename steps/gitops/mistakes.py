@@ -3,8 +3,6 @@
 The "website" is a test pod that receives Flux alerts.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from datetime import timedelta
 

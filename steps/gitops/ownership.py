@@ -3,8 +3,6 @@
 An object's owner is the Flux Kustomization that applies it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 
 from pytest_bdd import scenarios, then

@@ -3,8 +3,6 @@
 A foreign redirect goes to a URI that is not registered for the OIDC client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ that the visit led to, and `website.stranger` is the client for further requests
 each OIDC client. A foreign redirect URI is one that is not registered for the OIDC client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass
 

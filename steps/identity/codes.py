@@ -1,7 +1,5 @@
 """Steps that check that an OIDC authorization code is bound to its client (PKCE), single-use and short-lived."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

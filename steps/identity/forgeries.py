@@ -1,7 +1,5 @@
 """Steps that check that applications and the identity provider reject forged OIDC logins."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from urllib.parse import urlsplit

@@ -1,7 +1,5 @@
 """Steps that check the identity provider's OIDC discovery documents, signing keys and ID tokens."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime

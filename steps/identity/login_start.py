@@ -3,8 +3,6 @@
 The `begun` fixture is one started login, and `both` is a pair of them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pytest_bdd import parsers, scenarios, then, when

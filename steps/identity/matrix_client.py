@@ -3,8 +3,6 @@
 After the SSO login, the homeserver issues a single-use login token, which the client exchanges for a session.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from functools import partial
 

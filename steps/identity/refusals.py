@@ -1,7 +1,5 @@
 """Steps that check that the identity provider rejects wrong passwords and unauthorized or disabled users."""
 
-from __future__ import annotations
-
 from pytest_bdd import parsers, scenarios, then, when
 
 from clusterspec.findings.blame import blaming

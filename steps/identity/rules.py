@@ -1,7 +1,5 @@
 """Rules reported by the login and SSO steps."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 TEST_ACCOUNT_REFUSED = Rule(

@@ -1,7 +1,5 @@
 """Steps that check SSO login, admin roles and logout for every application, in a browser on the internet."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Steps that check that Cilium connects every node, pod and Service."""
 
-from __future__ import annotations
-
 import pytest
 from pytest_bdd import scenarios, then
 

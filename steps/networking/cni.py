@@ -1,7 +1,5 @@
 """Steps that check traffic between pods, Service routing and cluster DNS on every node."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 

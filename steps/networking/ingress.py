@@ -1,7 +1,5 @@
 """Steps that check that one ingress controller serves every website."""
 
-from __future__ import annotations
-
 from collections import Counter
 
 from pytest_bdd import parsers, scenarios, then, when

@@ -1,7 +1,5 @@
 """Steps that check that pods listen on the target ports of their Services."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.probes.cluster.kubeapi import Api

@@ -1,7 +1,5 @@
 """Steps that check how MetalLB assigns and announces the addresses of LoadBalancer Services."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv6Address

@@ -4,8 +4,6 @@ Each scenario starts three test pods: a server, a client that a policy may allow
 "stranger", that no policy allows.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Mapping
 from dataclasses import dataclass, replace
 

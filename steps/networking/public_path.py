@@ -5,8 +5,6 @@ server. Second, the record reaches the VPS. Third, cert-manager issues a certifi
 to a public client.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 

@@ -3,8 +3,6 @@
 A route uses the tailnet if its source address is the VPS's Tailscale address.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 
 from pytest_bdd import parsers, scenarios, then

@@ -4,8 +4,6 @@ The control server registers machines and approves routes. The control-plane nod
 them serves the route at a time.
 """
 
-from __future__ import annotations
-
 from pytest_bdd import given, scenarios, then
 
 from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint, filter_reachable

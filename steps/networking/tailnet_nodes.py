@@ -1,7 +1,5 @@
 """Steps that check that nodes reach the cluster's VIPs over the LAN instead of through Tailscale."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.inventory import Planned

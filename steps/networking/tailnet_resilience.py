@@ -1,7 +1,5 @@
 """Steps that check that the Tailscale subnet route survives the loss of a router or the control server."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass
 

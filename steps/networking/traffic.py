@@ -1,7 +1,5 @@
 """Steps that check that large responses and egress traffic work on every node."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 import pytest

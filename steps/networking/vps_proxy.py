@@ -4,8 +4,6 @@ The VPS also hosts some websites itself (`own_sites`), which it must not forward
 client receives from the VPS with what the workstation receives directly from the ingress VIP.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Steps that check that public websites recover after an ingress pod, a node or the tailnet route is lost."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when

@@ -1,7 +1,5 @@
 """Steps that check that every host published by an Ingress or a route works for a visitor."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.steps.vocabulary.record import no_findings

@@ -4,8 +4,6 @@
 to prove that the server works.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Steps that check that etcd has the expected members and requires client certificates."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then

@@ -4,8 +4,6 @@ The API must stay writable without one control-plane node, and must reject write
 steps test writes by updating a Lease.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

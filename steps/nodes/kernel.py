@@ -1,7 +1,5 @@
 """Steps that check each node's sysctls, clock, system services and IP addresses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from pytest_bdd import parsers, scenarios, then, when

@@ -1,7 +1,5 @@
 """Steps that check the nodes' readiness, addresses, roles, versions, pod CIDRs and DNS resolvers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from ipaddress import IPv4Network
 from itertools import combinations

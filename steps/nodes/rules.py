@@ -1,7 +1,5 @@
 """Rules reported by the node and control plane steps."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from clusterspec.findings.finding import Finding

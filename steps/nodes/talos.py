@@ -1,12 +1,10 @@
 """Steps that check that Talos is healthy, matches the inventory and rejects anonymous clients."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 import pytest
 from pytest_bdd import scenarios, then, when
@@ -15,6 +13,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.inventory import Node, Planned
+from clusterspec.inventory.talos import Talos
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import stale_status
 from clusterspec.probes.kubernetes import Api
@@ -35,9 +34,6 @@ from clusterspec.steps.nodes.rules import (
 )
 from clusterspec.steps.vocabulary.record import Recorder, no_findings, nothing_found
 from clusterspec.steps.wiring import Wait
-
-if TYPE_CHECKING:
-    from clusterspec.inventory.talos import Talos
 
 scenarios("nodes/talos.feature")
 

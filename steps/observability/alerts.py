@@ -1,7 +1,5 @@
 """Steps that check that Prometheus alerts fire, are routed and reach their receivers."""
 
-from __future__ import annotations
-
 import math
 import time
 

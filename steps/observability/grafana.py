@@ -1,7 +1,5 @@
 """Steps that check that Grafana's data sources work and its node dashboards show data."""
 
-from __future__ import annotations
-
 import time
 
 from pytest_bdd import scenarios, then

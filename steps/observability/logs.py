@@ -3,8 +3,6 @@
 A "printer" is a test pod that writes known lines, which the steps then look up in the log store, such as Loki.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Steps that check that Prometheus collects and retains metrics."""
 
-from __future__ import annotations
-
 import contextlib
 import time
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Steps that check that the Metrics API and `kubectl top` report resource usage."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.findings.blame import blaming

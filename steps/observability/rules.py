@@ -1,7 +1,5 @@
 """Rules reported by the observability steps themselves. The probes declare their own rules."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 USAGE_NOT_REPORTED = Rule(

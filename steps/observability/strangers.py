@@ -3,8 +3,6 @@
 `store` names the server's inventory table, such as "metrics" or "logs".
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import urlsplit
 

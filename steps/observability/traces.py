@@ -1,7 +1,5 @@
 """Steps that send a test trace to the collector and check that the trace store has all of it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from pytest_bdd import scenarios, then, when

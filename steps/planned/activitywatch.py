@@ -1,7 +1,5 @@
 """Steps that check that ActivityWatch stores a user's events and hides them from anonymous users."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import dataclass
 from http import HTTPStatus

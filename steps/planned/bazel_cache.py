@@ -1,7 +1,5 @@
 """Steps that check that clients share a Bazel remote cache and that anonymous clients cannot write to it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from http import HTTPStatus
 from typing import Protocol

@@ -4,8 +4,6 @@ The scenarios cover three ways to speed this up: writing records directly to the
 them to a hosted DNS provider, and shortening the zone's SOA refresh interval.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Steps that check that a CronJob backs up Google Drive to a volume and keeps deleted files."""
 
-from __future__ import annotations
-
 import secrets
 from typing import Protocol
 

@@ -3,8 +3,6 @@
 A volume is orphaned if no PersistentVolume refers to it.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from functools import partial

@@ -1,7 +1,5 @@
 """Steps that check that the VPS serves Headscale and the cluster's websites on port 443 only, routed by SNI."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from http import HTTPStatus
 

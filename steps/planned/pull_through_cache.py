@@ -1,7 +1,5 @@
 """Steps that check that the pull-through cache stores images from every mirrored upstream registry."""
 
-from __future__ import annotations
-
 from functools import partial
 from http import HTTPStatus
 

@@ -5,32 +5,27 @@ not create another auth key for the Tailscale network (tailnet). TFLint must hav
 report no issues.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.inventory import Planned, services
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.repository import automation, hooks
 from clusterspec.repository.hooks import Commit, ScratchCheckout
 from clusterspec.repository.operator import TFLINT_CONFIG, CheckoutTools
 from clusterspec.repository.read import read
+from clusterspec.repository.reading.flux import FluxKustomization
 from clusterspec.repository.repository import Repository
 from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
 from clusterspec.steps.vocabulary.messages import format_value
 from clusterspec.steps.vocabulary.record import Recorder, require_any
 from clusterspec.text import join_with_and
-
-if TYPE_CHECKING:
-    from clusterspec.inventory import services
-    from clusterspec.repository.reading.flux import FluxKustomization
 
 scenarios("planned/repository.feature")
 

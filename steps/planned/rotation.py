@@ -4,13 +4,11 @@ The inventory's `[rotation]` table names the ExternalSecret and the application 
 password in Vault, waits for the database to accept it, and changes it back.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 from datetime import timedelta
 from http import HTTPStatus
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 import pytest
 from pytest_bdd import given, scenarios, then, when
@@ -18,6 +16,7 @@ from pytest_bdd import given, scenarios, then, when
 from clusterspec.findings.blame import blaming
 from clusterspec.findings.ref import Ref
 from clusterspec.inventory import Planned
+from clusterspec.inventory.rotation import Rotation
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
@@ -36,9 +35,6 @@ from clusterspec.steps.vocabulary.subjects import first_object_ref
 from clusterspec.steps.vocabulary.vault import ChangePassword, Password, PasswordChange
 from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Wait
 from clusterspec.text import join_with_and
-
-if TYPE_CHECKING:
-    from clusterspec.inventory.rotation import Rotation
 
 scenarios("planned/rotation.feature")
 

@@ -1,7 +1,5 @@
 """Rules reported by the steps for roadmap features."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 APPLICATION_UNHEALTHY = Rule(

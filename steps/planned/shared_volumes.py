@@ -1,7 +1,5 @@
 """Steps that check that pods on two nodes can write to one volume and read each other's files."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 

@@ -1,7 +1,5 @@
 """Steps that check that Syncthing receives a file from another device and keeps it when its pod is replaced."""
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import dataclass
 from typing import Protocol

@@ -4,8 +4,6 @@ qBittorrent downloads a private test torrent. The tracker and the seed must neve
 IP address of ordinary pods. When the VPN interface is down, no request or DNS query may leave the pod.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Steps that check that the cluster has an OpenTelemetry collector that accepts a span."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from pytest_bdd import given, scenarios, then, when

@@ -4,8 +4,6 @@ One scenario edits the front page of the parent domain's website. Another publis
 adding a single Kustomize component line.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Steps that check that the roadmap's applications have persistent or shared volumes."""
 
-from __future__ import annotations
-
 from pytest_bdd import parsers, scenarios, then
 
 from clusterspec.findings.blame import blaming

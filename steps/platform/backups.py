@@ -3,8 +3,6 @@
 In these steps, `store` is "etcd" or "Vault".
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from datetime import UTC, datetime, timedelta
 from typing import NamedTuple

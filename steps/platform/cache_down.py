@@ -1,7 +1,5 @@
 """Steps that check that nodes can still pull images while the registry cache is down."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then, when
 
 from clusterspec.findings.blame import blaming

@@ -1,7 +1,5 @@
 """Steps that store one item in each stateful application, and require it in later runs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

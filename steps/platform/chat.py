@@ -3,8 +3,6 @@
 `position` marks the point in the room's timeline from which the invited user reads messages.
 """
 
-from __future__ import annotations
-
 import hashlib
 import os
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 The router connects the cluster to the internet, and may come back later than the nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Steps that check that workloads have no circular startup dependencies."""
 
-from __future__ import annotations
-
 from pytest_bdd import given, scenarios, then
 
 from clusterspec.findings.blame import blaming

@@ -1,7 +1,5 @@
 """Steps that check that a user can push a commit to Gitea and clone it again."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

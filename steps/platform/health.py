@@ -1,7 +1,5 @@
 """Steps that check the health of Services, references, Jobs and other Kubernetes objects."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.steps.vocabulary.record import no_findings

@@ -1,7 +1,5 @@
 """Steps that push a test image to the cluster's registry and check that a node can pull it."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from pytest_bdd import parsers, scenarios, then, when

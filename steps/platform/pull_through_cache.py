@@ -3,8 +3,6 @@
 The `found` fixture holds the mirror configuration that was read from the nodes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then

@@ -1,7 +1,5 @@
 """Steps that check that a private Gitea repository works for its owner and is closed to everyone else."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Protocol

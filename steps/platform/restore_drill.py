@@ -4,8 +4,6 @@ Each scenario writes a value, takes a snapshot, changes the value, and restores 
 server. That server must have the original value.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when

@@ -1,7 +1,5 @@
 """Rules reported by the steps for platform services and backups."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 SNAPSHOT_JOB_OVERDUE = Rule(

@@ -1,7 +1,5 @@
 """Steps that check that Firecrawl scrapes the test website and returns it as Markdown."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from pytest_bdd import given, scenarios, then

@@ -3,8 +3,6 @@
 A workload's "next pod" is the pod that its controller would create from the current template.
 """
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.health.scenarios import facts

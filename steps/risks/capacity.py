@@ -3,8 +3,6 @@
 Measurements are stored between runs so that growth can be extrapolated.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterable
 from datetime import UTC, datetime, timedelta

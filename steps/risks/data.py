@@ -1,7 +1,5 @@
 """Steps that check that backups work, PVCs are mounted correctly and storage pools have free space."""
 
-from __future__ import annotations
-
 import time
 from itertools import chain
 

@@ -1,7 +1,5 @@
 """Steps that check that settings kept outside Git still match the baseline from `clusterspec drift --accept`."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from pytest_bdd import parsers, scenarios, then

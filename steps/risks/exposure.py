@@ -1,7 +1,5 @@
 """Steps that check for common misconfigurations that allow anonymous or excessive access."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable
 from functools import partial
 

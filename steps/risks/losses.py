@@ -1,7 +1,5 @@
 """Steps that check that no object recorded by `clusterspec drift --accept` has disappeared."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from pytest_bdd import scenarios, then

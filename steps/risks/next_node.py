@@ -1,7 +1,5 @@
 """Steps that check whether it is safe to drain and restart the next node during rolling maintenance."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.steps.vocabulary.record import no_findings

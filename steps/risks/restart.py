@@ -3,8 +3,6 @@
 These problems stay hidden while the current pods keep running, for example a deleted image or Secret.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from functools import cache, partial
 from pathlib import Path

@@ -4,8 +4,6 @@ Values are compared by digest, so they never appear in a report. A "target" is t
 writes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta

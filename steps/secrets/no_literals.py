@@ -1,7 +1,5 @@
 """Steps that check that secret values appear only in Secrets, not in other objects or literal env values."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 from clusterspec.findings.blame import blaming

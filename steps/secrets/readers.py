@@ -1,7 +1,5 @@
 """Steps that check that a member of the admin group can read a Vault secret and other SSO users cannot."""
 
-from __future__ import annotations
-
 from pytest_bdd import given, scenarios, then
 
 from clusterspec.applications.session import Login, Session

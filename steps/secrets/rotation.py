@@ -4,8 +4,6 @@ A consumer is a workload that uses a Secret. The test Deployment named "bystande
 not restart.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Steps that check that the cluster decrypts SealedSecrets with the layer 00 key pair and no other."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 
 import pytest

@@ -1,7 +1,5 @@
 """Steps that check that the Sealed Secrets key pair is strong and its certificate is valid."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import parsers, scenarios, then

@@ -1,7 +1,5 @@
 """Steps that check Vault's Raft cluster, volumes, secret versioning, auth methods and UI."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from functools import partial
 

@@ -1,7 +1,5 @@
 """Steps that check that Vault stays available and loses no data when one server is killed or sealed."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 import pytest

@@ -4,8 +4,6 @@ A "keeper" is a test pod that mounts the test PVC. The first pod writes a file, 
 must read the file.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 A "keeper" is a test pod that mounts the test PVC.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

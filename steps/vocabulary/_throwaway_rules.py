@@ -1,7 +1,5 @@
 """Rules reported only on a throwaway cluster."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 APPLICATION_NOT_SERVED = Rule(

@@ -1,7 +1,5 @@
 """Filter out the findings that the inventory accepts, so that they do not fail a scenario."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from typing import Protocol
 

@@ -3,8 +3,6 @@
 The docstrings of the steps are the usage examples that `clusterspec explain` prints.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 
 from pytest_bdd import given, parsers, then

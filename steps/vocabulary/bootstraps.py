@@ -1,7 +1,5 @@
 """Shared steps and helpers for checking the cluster bootstraps that this test run performed."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Sequence
 

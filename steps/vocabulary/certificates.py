@@ -1,7 +1,5 @@
 """Helpers for fetching and verifying the TLS certificates of websites."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 

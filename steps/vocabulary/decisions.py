@@ -1,7 +1,5 @@
 """The shared step for repository checks, which passes if the repository has no violation of a rule."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from pytest_bdd import parsers, then

@@ -3,8 +3,6 @@
 A restore test takes a snapshot and restores it into a temporary server in a separate pod.
 """
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from clusterspec.probes.cluster.backups import Snapshot

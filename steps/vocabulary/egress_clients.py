@@ -4,8 +4,6 @@ The checks also detect a common DNS mistake: a wildcard record in one of a pod's
 hostnames, so they resolve to the wrong address.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

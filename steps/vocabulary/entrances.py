@@ -1,7 +1,5 @@
 """Visit the cluster's websites anonymously, and find out where each one's login leads."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Sequence
 from dataclasses import dataclass
 from typing import NoReturn

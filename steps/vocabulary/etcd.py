@@ -1,7 +1,5 @@
 """Query the status and the member list of etcd from the workstation, directly or through talosctl."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from urllib.parse import urlsplit
 

@@ -1,7 +1,5 @@
 """Let a scenario break the cluster on purpose by injecting named faults, which are reverted afterwards."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import ExitStack
 

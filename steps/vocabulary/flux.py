@@ -1,7 +1,5 @@
 """Read the platform's Flux objects, and create test sources and Kustomizations for a scenario."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

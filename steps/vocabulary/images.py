@@ -4,8 +4,6 @@ The inventory lists candidate images in `registry.unseen`. The test pod named "p
 them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

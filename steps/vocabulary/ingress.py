@@ -1,7 +1,5 @@
 """Look up the pods and the Service of the ingress controller."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterspec.findings.blame import blaming

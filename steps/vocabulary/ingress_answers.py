@@ -1,7 +1,5 @@
 """Interpret an ingress controller's TLS handshakes and HTTP responses."""
 
-from __future__ import annotations
-
 from urllib.parse import urlsplit
 
 from clusterspec.probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated

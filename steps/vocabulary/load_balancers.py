@@ -1,7 +1,5 @@
 """Create test LoadBalancer Services, inspect their MetalLB address pools, and send requests to them."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus

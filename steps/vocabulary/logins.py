@@ -4,8 +4,6 @@ A host's login policy (`Paths.planned`) maps path prefixes to whether they requi
 `{"/": True, "/api/health": False}`. `Paths.above(path)` is the longest prefix that matches.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 

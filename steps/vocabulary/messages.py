@@ -1,7 +1,5 @@
 """Format observed and expected values for assertion messages."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from collections.abc import Set as AbstractSet
 from typing import Any, cast

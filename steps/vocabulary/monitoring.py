@@ -1,7 +1,5 @@
 """Fixtures for querying the metrics, alerts, logs, traces and dashboard servers, and for polling checks."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The primary is the cluster's authoritative name server. external-dns writes a re
 The secondary name server runs on the VPS and copies the zone from the primary.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import dataclass, replace
 from functools import partial

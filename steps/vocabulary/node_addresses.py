@@ -1,7 +1,5 @@
 """Look up the nodes that steps describe in words, and the addresses and programs of vantage points."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 import pytest

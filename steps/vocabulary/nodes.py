@@ -1,7 +1,5 @@
 """Select the nodes to check in scenarios that apply to every node."""
 
-from __future__ import annotations
-
 from clusterspec.health.nodes.optional_nodes import is_optional
 from clusterspec.inventory import Planned
 from clusterspec.kube.fields import name_of

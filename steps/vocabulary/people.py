@@ -1,7 +1,5 @@
 """Types of the fixtures for test users and their browser windows."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -3,8 +3,6 @@
 Keys and states are compared by fingerprint.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Shared steps that wait until all nodes are Ready and all workloads have their pods."""
 
-from __future__ import annotations
-
 from pytest_bdd import given, then
 
 from clusterspec.findings.blame import blaming

@@ -3,8 +3,6 @@
 The response, a `Greeting`, holds the pod's namespace, name and node, so a step can tell which pod it reached.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 The `switched` fixture holds the nodes that the scenario powered off.
 """
 
-from __future__ import annotations
-
 from typing import Protocol
 
 from pytest_bdd import parsers, when

@@ -3,8 +3,6 @@
 Pods are recognized by their container image.
 """
 
-from __future__ import annotations
-
 import re
 
 from pytest_bdd import given, parsers, then

@@ -4,8 +4,6 @@ The helpers use the client ID and secret of the application (the relying party) 
 exchange them for tokens.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Retry rate-limited logins. A rate limit is not a platform failure, and says nothing about the login."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from clusterspec.probes.outcomes import CannotObserve

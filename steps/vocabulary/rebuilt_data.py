@@ -4,8 +4,6 @@ Before the cluster is destroyed, a scenario creates data and backs it up. After 
 restores the backup and looks for that data.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Helpers with which steps record observations and fail on findings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection, Iterable
 from contextvars import ContextVar
 from typing import Protocol

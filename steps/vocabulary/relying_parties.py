@@ -1,7 +1,5 @@
 """Shared steps and fixtures that perform SSO logins from the public internet without a browser."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field, replace
 from functools import partial

@@ -7,8 +7,6 @@ live data.
 The docstrings of the steps are the usage examples that `clusterspec explain` prints.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Sequence
 from datetime import timedelta
 from pathlib import Path

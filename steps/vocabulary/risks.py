@@ -1,7 +1,5 @@
 """Types of the fixtures used by the steps in `steps/risks`, which look for causes of future failures."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Rules reported by shared steps, or by the steps of several categories."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 NONE_EXISTS = Rule(

@@ -1,7 +1,5 @@
 """Read the platform's SealedSecrets and the Secrets that the controller decrypted from them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR

@@ -3,8 +3,6 @@
 A parameter named `written` is an argument exactly as it appears in the feature file.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Callable

@@ -1,7 +1,5 @@
 """Look up the namespaces of platform services, such as Vault, in the inventory's `[services]` table."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Protocol
 

@@ -1,7 +1,5 @@
 """Fixtures that create test ExternalSecrets and find the ClusterSecretStore for Vault."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

@@ -4,8 +4,6 @@ A finding refers to exactly one object, its subject. When a step checks many obj
 object that failed, and the failure message lists all of them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator, Iterable, Mapping
 from contextlib import contextmanager
 from typing import Any, Protocol

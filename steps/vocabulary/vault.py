@@ -1,7 +1,5 @@
 """Query the seal and Raft state of the Vault servers, and define the types of the Vault fixtures."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from functools import partial

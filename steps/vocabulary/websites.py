@@ -1,7 +1,5 @@
 """List the cluster's websites, create test websites, and check that websites respond."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Mapping, Sequence

@@ -1,7 +1,5 @@
 """A small application with a local login form and SSO, and its identity provider, on loopback."""
 
-from __future__ import annotations
-
 import html
 import secrets
 import ssl

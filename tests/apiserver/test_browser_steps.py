@@ -1,7 +1,5 @@
 """Run the browser steps in Chromium with two workers, and check each verdict and what the servers received."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Kubeconfigs against the server that judges them, and faults that an earlier version left in it."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """A real suite fails on pages that repeat generated secrets in generated forms. No output may hold a piece of one."""
 
-from __future__ import annotations
-
 import html
 import json
 import threading

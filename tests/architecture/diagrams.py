@@ -1,7 +1,5 @@
 """Generates the diagrams in `docs/architecture.md` from the code: `make architecture`."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 A copy of the project gets a made application, "Wiki": Gitea's files under another name.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Rules of imports that the layers in `pyproject.toml` cannot express."""
 
-from __future__ import annotations
-
 from tests.architecture.code import PACKAGE, PACKAGES, importing, modules
 
 

@@ -1,7 +1,5 @@
 """No shipped step fails by a bare assertion: each failure names an object and a next step."""
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """What judges gets its time from the snapshot or the record, and no verdict depends on the machine's zone."""
 
-from __future__ import annotations
-
 import ast
 import re
 from fnmatch import fnmatchcase

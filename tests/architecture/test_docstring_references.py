@@ -1,7 +1,5 @@
 """Docstrings and comments refer to code by its current names."""
 
-from __future__ import annotations
-
 import ast
 import io
 import re

@@ -1,7 +1,5 @@
 """What the documents say about the code is true."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """No file names a package registry or a path of this machine."""
 
-from __future__ import annotations
-
 import os
 import re
 import tomllib

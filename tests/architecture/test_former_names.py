@@ -3,8 +3,6 @@
 `former/` has the public names of each release; `former/record.py` writes them and explains their form.
 """
 
-from __future__ import annotations
-
 import dataclasses
 import importlib
 import inspect

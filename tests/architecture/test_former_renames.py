@@ -1,7 +1,5 @@
 """Each kind of entry in former.toml works, tested on a copy of the import hook with a table of its own."""
 
-from __future__ import annotations
-
 import asyncio
 import dataclasses
 import importlib

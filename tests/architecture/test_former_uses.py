@@ -1,7 +1,5 @@
 """What programs did with former names still gives what it gave. `test_former_names` checks that each name exists."""
 
-from __future__ import annotations
-
 import copy
 import dataclasses
 import importlib

@@ -3,8 +3,6 @@
 A file of the lab's system is a `SystemPath`, and a program of it runs by `system.command` or by a launcher of `tools`.
 """
 
-from __future__ import annotations
-
 import ast
 from collections.abc import Iterator, Mapping, Sequence
 from functools import cache

@@ -3,8 +3,6 @@
 `tests/products/test_install.py` installs it into new environments.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """The lab's pins are those that `make pin` writes: a line that it would drop makes the next contributor's run red."""
 
-from __future__ import annotations
-
 import shutil
 from pathlib import Path
 

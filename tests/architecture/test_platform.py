@@ -1,7 +1,5 @@
 """`platform/` has the Kustomizations of the platform that the lab can apply, with the same names and dependencies."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 
 from clusterspec.provisioning.lab.units import kustomization

@@ -1,7 +1,5 @@
 """A name that no release had is either internal, or documented in docs/compatibility.md."""
 
-from __future__ import annotations
-
 import ast
 import re
 

@@ -1,7 +1,5 @@
 """`deploy/rbac` follows from what scenarios needed in a recorded run, and so do the tags `@readonly`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

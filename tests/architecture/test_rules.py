@@ -1,7 +1,5 @@
 """Architecture rules that no linter checks."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

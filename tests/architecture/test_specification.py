@@ -1,7 +1,5 @@
 """The form of every feature. `tests/unit/faults` checks that faults and incidents match the specification."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """Only `probes/pki/authorities.py` decides which authorities are trusted."""
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A small specification of its own, run by the real fixtures against a target that is none."""
 
-from __future__ import annotations
-
 import functools
 import json
 import os

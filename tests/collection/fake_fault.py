@@ -1,7 +1,5 @@
 """The only fault of the fake target: it lets the kettle become cold. PYTEST_DONT_REWRITE"""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, cast

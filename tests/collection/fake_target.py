@@ -1,7 +1,5 @@
 """A target without a cluster: what the suite does around a target is tried on this one. PYTEST_DONT_REWRITE"""
 
-from __future__ import annotations
-
 import os
 import time
 from dataclasses import dataclass

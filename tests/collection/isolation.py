@@ -1,7 +1,5 @@
 """Keeps runs against the fake target on this machine. The fake inventory's addresses may exist on a real network."""
 
-from __future__ import annotations
-
 import errno
 import socket
 import sys

@@ -1,7 +1,5 @@
 """A canary is created once, is required in every later run, and is only replaced on request."""
 
-from __future__ import annotations
-
 import json
 import shutil
 

@@ -1,7 +1,5 @@
 """`verify` repeats the scenario of an open problem, even if the change does not affect it."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec import changes

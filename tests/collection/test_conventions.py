@@ -1,7 +1,5 @@
 """Off the roadmap's platform, only the pins promise a convention, or something that the cluster may lack."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite

@@ -1,7 +1,5 @@
 """Runs that hold decisions against a repository: nothing is built, and nothing is forgotten."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

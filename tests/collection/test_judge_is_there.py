@@ -1,7 +1,5 @@
 """No scenario runs without a judge, and no run ends without a record that says how."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.reports.__main__ import main

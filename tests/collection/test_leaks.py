@@ -3,8 +3,6 @@
 The oracle is no part of the reports: it undoes every encoding by brute force, and knows nothing of their nets.
 """
 
-from __future__ import annotations
-
 import base64
 import html
 import io

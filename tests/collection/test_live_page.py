@@ -1,7 +1,5 @@
 """The page while a run goes on, and what a killed run leaves of it."""
 
-from __future__ import annotations
-
 import os
 import re
 import subprocess

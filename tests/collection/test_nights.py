@@ -1,7 +1,5 @@
 """Whole nights of a small specification, each in a process of its own."""
 
-from __future__ import annotations
-
 import fcntl
 import json
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """The report of a scenario whose wait expires on a lab host that is short of CPU."""
 
-from __future__ import annotations
-
 from tests.collection.conftest import Suite
 from tests.collection.test_verdicts import feature, then
 

@@ -1,7 +1,5 @@
 """What is pinned beside an inventory is what a run of it must be."""
 
-from __future__ import annotations
-
 import dataclasses
 
 import pytest

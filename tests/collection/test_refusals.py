@@ -1,7 +1,5 @@
 """All scenarios and workers of a run know which credentials were refused."""
 
-from __future__ import annotations
-
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 from tests.collection.conftest import FEATURE, STEPS, Suite

@@ -1,7 +1,5 @@
 """A run as a whole: what it builds, in which order scenarios take their turns, how it ends."""
 
-from __future__ import annotations
-
 import os
 import re
 import signal

@@ -1,7 +1,5 @@
 """A specification that could pass without checking anything stops the run before anything is built."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 import pytest

@@ -1,7 +1,5 @@
 """Which scenarios run side by side, and that it does not matter in which order: on a target that is none."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

@@ -1,7 +1,5 @@
 """What pytest selects and prints in a user's own suite."""
 
-from __future__ import annotations
-
 import shutil
 from contextlib import nullcontext
 

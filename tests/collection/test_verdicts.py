@@ -1,7 +1,5 @@
 """Every way in which a scenario can end, and what the run makes of it."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 from typing import Any

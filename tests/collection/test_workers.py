@@ -1,7 +1,5 @@
 """Workers are forks of one that has collected, and get a scenario only when it can start."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

@@ -1,7 +1,5 @@
 """The rules on the recorded corpus. `make corpus VERBOSE=1` prints each miss and each alarm."""
 
-from __future__ import annotations
-
 from bench.corpus import figures, recording
 
 EXPLAINED_SHARE = 0.80

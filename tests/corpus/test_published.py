@@ -1,7 +1,5 @@
 """The recordings are compressed, so the test of all files does not see into them."""
 
-from __future__ import annotations
-
 import pytest
 
 from bench.corpus import disguise, recording

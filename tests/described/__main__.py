@@ -1,7 +1,5 @@
 """Verify the table of a product against its makers' description, or write it anew. The table says which to give."""
 
-from __future__ import annotations
-
 import argparse
 import difflib
 import hashlib

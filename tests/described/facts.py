@@ -6,8 +6,6 @@ A fact is a type, and any of: null, min=N, max=N (of a number, or the length of 
 (which names the variant). The types are those of JSON Schema, and map, union, uuid, time, text (no JSON), yaml, any.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

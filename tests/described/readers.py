@@ -3,8 +3,6 @@
 The clients are read as text: the import of authentik's alone takes longer than all of these tests may.
 """
 
-from __future__ import annotations
-
 import ast
 import re
 from collections.abc import Callable

@@ -4,8 +4,6 @@ A request that no conversation causes would escape, so the source of the probes 
 been requested, and each call of a function by which a request was sent must have sent one.
 """
 
-from __future__ import annotations
-
 import ast
 import builtins
 import importlib

@@ -4,8 +4,6 @@ libfaketime does not shift the clock of files, Chromium or programs in Go, so te
 computes with dates has a test in tests/unit/dates.
 """
 
-from __future__ import annotations
-
 import argparse
 import calendar
 import os

@@ -1,7 +1,5 @@
 """The first lab, beside which others are built and killed."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

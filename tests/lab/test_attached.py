@@ -1,7 +1,5 @@
 """An attached lab gives the same verdicts as a lab that the run has built."""
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import tempfile

@@ -3,8 +3,6 @@
 The moments are drawn by a seed that is printed; `CLUSTERSPEC_SEED` gives the same ones again.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import random

@@ -1,7 +1,5 @@
 """`-m readonly` works with the roles of deploy/rbac/readonly.yaml alone, and the API servers log that it only reads."""
 
-from __future__ import annotations
-
 import json
 import tomllib
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """The rebuild of the lab has met the hazards of the owner's procedure."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.inventory import load

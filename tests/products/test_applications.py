@@ -4,8 +4,6 @@ No cluster is involved. Each application runs in a network namespace that has on
 needs g++ on this machine.
 """
 
-from __future__ import annotations
-
 import shutil
 import sqlite3
 import tempfile

@@ -3,8 +3,6 @@
 The host needs qemu-user-static registered with binfmt_misc. Otherwise the build fails and explains how to install it.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Labs on a stock host: Debian 13's kernel with cgroup v2 and AppArmor, systemd, and Docker's settings."""
 
-from __future__ import annotations
-
 import json
 import shlex
 import shutil

@@ -1,7 +1,5 @@
 """The lab starts by itself after a power cut, and each fault that prevents that is named."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -3,8 +3,6 @@
 `pytest tests/products/test_container.py -k as_fast -s` is the benchmark, which needs an idle machine.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import signal

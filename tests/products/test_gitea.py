@@ -1,7 +1,5 @@
 """Gitea 1.24, as the chart 12 installs it: the lab has a later one."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

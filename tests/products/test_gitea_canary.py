@@ -1,7 +1,5 @@
 """The built-in canary notices when any of the real Gitea's stores moves. This uses the lab's Gitea, on loopback."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

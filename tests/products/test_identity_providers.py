@@ -1,7 +1,5 @@
 """A user's Gherkin scenarios sign in through real identity providers, with no provider-specific code. Needs root."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """The image of the suite runs as a pod does: read-only, as any user, in a container of runc."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

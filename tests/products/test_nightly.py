@@ -3,8 +3,6 @@
 The twelfth, a suspended CronJob, needs the lab: see `test_nightly_kubernetes`.
 """
 
-from __future__ import annotations
-
 import subprocess
 import sys
 import time

@@ -1,7 +1,5 @@
 """A night copies its report to a bucket of a real S3 server."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 from collections.abc import Iterator

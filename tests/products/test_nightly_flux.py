@@ -3,8 +3,6 @@
 The test follows "Deploy from Git" in docs/nightly.md on a separate branch. It needs the lab and builds the image.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Generator
 from contextlib import contextmanager

@@ -3,8 +3,6 @@
 An evicted pod is run again, a failed scenario is not.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

@@ -3,8 +3,6 @@
 The tests are nights in a row. They need the lab, which they build if none runs, and the image of the suite.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """The pods of the CronJob run its command in the image, with its variables and volumes, in a container of runc."""
 
-from __future__ import annotations
-
 import json
 import subprocess
 from dataclasses import replace

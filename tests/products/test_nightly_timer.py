@@ -1,7 +1,5 @@
 """The timer starts a confined night on a machine with systemd as PID 1."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 from pathlib import Path

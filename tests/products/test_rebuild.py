@@ -1,7 +1,5 @@
 """Rebuilds of the lab that take too long for `make test`. `CLUSTERSPEC_SEED` gives the same moments again."""
 
-from __future__ import annotations
-
 import random
 import re
 import signal

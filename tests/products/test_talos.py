@@ -1,7 +1,5 @@
 """talosctl, with an API of ours that answers as a node of Talos does."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """Every scenario of Talos, green and red: the real talosctl and API server, and a stand-in for the nodes' API."""
 
-from __future__ import annotations
-
 import os
 from collections.abc import Callable, Iterator
 from concurrent.futures import ThreadPoolExecutor

@@ -1,7 +1,5 @@
 """The scenarios against Talos' own machined and apid, in a node that boots as far as it can without images."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

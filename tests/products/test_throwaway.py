@@ -3,8 +3,6 @@
 Each fixture or test creates at most one cluster at a time. `python -m bench.throwaway` measures the durations.
 """
 
-from __future__ import annotations
-
 import re
 import tempfile
 from collections.abc import Iterator

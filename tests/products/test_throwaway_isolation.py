@@ -3,8 +3,6 @@
 The witnesses are the production's request log, and the file behind a loop device that the test creates.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

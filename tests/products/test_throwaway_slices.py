@@ -1,7 +1,5 @@
 """`--application` and `--changed-since` with real kind, Flux, Argo CD and Traefik."""
 
-from __future__ import annotations
-
 import shutil
 import tempfile
 from collections.abc import Iterator

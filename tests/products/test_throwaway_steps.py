@@ -1,7 +1,5 @@
 """A repository with a helmfile, an OCI artifact of a folder and a ResourceSet comes up with the real Flux on kind."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.apiserver.test_throwaway_steps import build_chart

@@ -1,7 +1,5 @@
 """`--upgrade-from` with real databases, Flux and Argo CD on kind. `python -m bench.upgrades` runs all cases."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import replace
 

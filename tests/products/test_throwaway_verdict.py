@@ -1,7 +1,5 @@
 """The verdict of whole throwaway runs on kind. `python -m bench.verdicts` evaluates many more cases one by one."""
 
-from __future__ import annotations
-
 import tempfile
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """HashiCorp's Vault, in whose place the lab runs OpenBao."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Callable, Iterator

@@ -1,7 +1,5 @@
 """Registry SSO with zot as a substitute for Harbor, and Keycloak as the identity provider. Needs root."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 

@@ -4,8 +4,6 @@ The groups are written down in `batches.txt` and not computed: otherwise each ne
 the matrix would consist of combinations that have never run.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence

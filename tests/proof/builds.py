@@ -1,7 +1,5 @@
 """Which changes select `make proof-builds`: killed builds, rebuilds, and the tests that need root."""
 
-from __future__ import annotations
-
 import ast
 import functools
 

@@ -1,7 +1,5 @@
 """Run the faults, variants and build tests that the changes of this checkout can affect, and print why."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import subprocess

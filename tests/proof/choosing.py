@@ -1,7 +1,5 @@
 """A plugin for the runs under proof: selects scenarios by ID, and ends their waits early if there are faults."""
 
-from __future__ import annotations
-
 import json
 import os
 from pathlib import Path

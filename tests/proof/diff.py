@@ -1,7 +1,5 @@
 """The files of a checkout that differ from where it left another branch, whether committed or not."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import dataclass

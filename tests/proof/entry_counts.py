@@ -6,8 +6,6 @@ scenarios, or else for each fault that may; an entry that no fault explains coun
 in each of its runs, it has one entry and shares that entry with no other fault.
 """
 
-from __future__ import annotations
-
 import json
 import os
 from collections.abc import Iterator, Mapping, Sequence

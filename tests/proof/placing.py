@@ -13,8 +13,6 @@ feature, a fault, a rule, known issues, a variant, a test. What ends anywhere el
 A variant also runs the shared scenarios. A change of one selects it only through its faults or a test that names it.
 """
 
-from __future__ import annotations
-
 import gc
 import importlib
 import re

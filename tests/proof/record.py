@@ -7,8 +7,6 @@ A recording holds a few red scenarios of one fault with what they observed, the 
 chapter match on, and which faults were there beside it. It goes through no other redaction than that of the run.
 """
 
-from __future__ import annotations
-
 import argparse
 import importlib
 import json

@@ -1,7 +1,5 @@
 """What the proof knows of the specification: its faults, its scenarios, and what connects them with the code."""
 
-from __future__ import annotations
-
 import importlib
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Without access to the cluster, every scenario is unknown or not run, and none passes."""
 
-from __future__ import annotations
-
 import base64
 import json
 from collections.abc import Iterator, Mapping

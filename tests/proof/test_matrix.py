@@ -5,8 +5,6 @@ Faults that cannot be mistaken for each other share a run (`batches.txt`). Scena
 (`batches.VARIABLE`). The report of each run stays in `reports/out/proof/`, under the name of its first fault.
 """
 
-from __future__ import annotations
-
 import os
 from collections.abc import Iterable, Iterator, Mapping
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Between two nodes of an upgrade, on a lab that is red for something else. A cordon stands for the first node."""
 
-from __future__ import annotations
-
 from tests.shared_lab import Kept, Outcome
 
 UNRELATED = ("next_pod_lacks_config", "image_withdrawn")

@@ -3,8 +3,6 @@
 A graph of modules, such as grimp's, is too coarse: the fixtures, the lab and the faults import nearly every probe.
 """
 
-from __future__ import annotations
-
 import ast
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping

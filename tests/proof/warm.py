@@ -3,8 +3,6 @@
 Imports, pydantic's schemas and the parsed specification are the same in every run, and take longer than most scenarios.
 """
 
-from __future__ import annotations
-
 import gc
 import inspect
 import json

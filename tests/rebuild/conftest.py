@@ -1,7 +1,5 @@
 """An owner's repository with three layers, built once by its own procedure and copied for each test."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

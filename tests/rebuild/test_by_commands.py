@@ -1,7 +1,5 @@
 """A rebuild by two commands, of the cluster of `doubles`. `tests/products/test_two_commands.py` has a real one."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from datetime import timedelta

@@ -1,7 +1,5 @@
 """Before the consent: a draft of `[rebuild]`, and all that can be known of a rebuild."""
 
-from __future__ import annotations
-
 import subprocess
 import tomllib
 from pathlib import Path

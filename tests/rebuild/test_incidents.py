@@ -1,7 +1,5 @@
 """Ways in which other people's rebuilds have failed (docs/rebuild.md). Each is refused, survived or named."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

@@ -1,7 +1,5 @@
 """`platform/` with OpenTofu and the lab's provider. Layer 00 is the real one; no machine is started."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """After a failure the message has the state of the cluster and one command, and that command goes on."""
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The same rebuild, as the scenarios of features/bootstrap start it."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 
 import pytest

@@ -1,7 +1,5 @@
 """A whole rebuild by the real tool, with the hazards of the owner's procedure, and killed at every boundary."""
 
-from __future__ import annotations
-
 import json
 import os
 import signal

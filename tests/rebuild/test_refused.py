@@ -1,7 +1,5 @@
 """Nothing is destroyed without the typed name and the hash of what was read, nor when something is wrong."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

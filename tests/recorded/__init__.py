@@ -4,8 +4,6 @@ They were written from the product's source: each file names the product and the
 that source. The report lists these products, since no scenario has met them.
 """
 
-from __future__ import annotations
-
 import json
 import tomllib
 from collections.abc import Mapping

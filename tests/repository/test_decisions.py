@@ -5,8 +5,6 @@ new file), all findings that must follow, and the other rules that cannot pass t
 is stored in users' baselines: never change it. Add a reworded message to ``compat/baseline_wording.toml`` instead.
 """
 
-from __future__ import annotations
-
 import shutil
 import tomllib
 from collections.abc import Iterator

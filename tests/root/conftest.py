@@ -1,7 +1,5 @@
 """Own tests that need root or the lab's Debian system, but no lab. `make proof` runs them."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from collections.abc import Iterator

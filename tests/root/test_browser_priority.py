@@ -1,7 +1,5 @@
 """The browser gets more processor time, and the process that starts it does not."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import Any

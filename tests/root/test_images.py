@@ -1,7 +1,5 @@
 """Programs of the lab's Debian packages, in the root of their images."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

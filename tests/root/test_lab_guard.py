@@ -1,7 +1,5 @@
 """The guard of a lab's kubeconfig tells real network namespaces apart. It opens no connection."""
 
-from __future__ import annotations
-
 import json
 import sys
 from pathlib import Path

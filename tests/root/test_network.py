@@ -1,7 +1,5 @@
 """Probes of interfaces and packets, in a network of two namespaces."""
 
-from __future__ import annotations
-
 import contextlib
 
 import dns.message

@@ -1,7 +1,5 @@
 """A Python application, with the interpreter of the lab's system."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from pathlib import Path

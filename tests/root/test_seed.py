@@ -1,7 +1,5 @@
 """With the real tools: an image is built, imported by a containerd, and run by another on a planted copy."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

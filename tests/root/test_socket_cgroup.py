@@ -1,7 +1,5 @@
 """A vantage point with a cgroup makes its sockets there, where Cilium translates Services."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The lab's Debian system, as it is built; and the removal of what labs have left."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import subprocess

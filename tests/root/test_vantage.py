@@ -1,7 +1,5 @@
 """Vantage points in a network of two namespaces."""
 
-from __future__ import annotations
-
 import gc
 import os
 import shutil

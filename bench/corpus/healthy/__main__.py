@@ -4,8 +4,6 @@ By default, all steps run in order, and the programs are removed even after a fa
 package lists. The recordings replace tests/corpus/healthy/programs-*.
 """
 
-from __future__ import annotations
-
 import argparse
 import signal
 import sys

@@ -3,8 +3,6 @@
 Each program keeps its default logging, and is configured to contact no host outside the cluster.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field

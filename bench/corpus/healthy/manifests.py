@@ -1,7 +1,5 @@
 """Kubernetes manifests for the recorded programs and their test clients (the visitors)."""
 
-from __future__ import annotations
-
 import json
 import shlex
 from collections.abc import Iterator, Mapping, Sequence

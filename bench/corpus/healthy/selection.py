@@ -1,7 +1,5 @@
 """Select the part of a recording that belongs to the recorded programs."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from dataclasses import replace
 

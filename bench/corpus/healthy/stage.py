@@ -1,7 +1,5 @@
 """Deploy, restart and record the programs on one worker of the running lab."""
 
-from __future__ import annotations
-
 import json
 import tempfile
 from collections.abc import Iterable, Sequence

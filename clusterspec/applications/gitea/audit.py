@@ -1,7 +1,5 @@
 """Audits anonymous access to Gitea, and reads the settings that are not in app.ini."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Checks everyday repository operations through Gitea's web API. A failed request raises `Found`."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Iterator
 from dataclasses import dataclass, replace

@@ -5,12 +5,13 @@ Grafana rejects a callback by redirecting to its login page, which embeds the er
 This module implements `application.LoginApi`.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, cast
+from collections.abc import Mapping
+from pathlib import Path
+from typing import cast
 from urllib.parse import quote, urlencode
 
+from clusterspec.applications.application import AdminClient
 from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.oidc.relying_party import (
     NOT_FOUND,
@@ -35,13 +36,7 @@ from clusterspec.probes.oidc.relying_party import (
 )
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.applications.application import AdminClient
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 ADMIN_ROLE = "Admin"
 ERRORS: Mapping[str, str] = {

@@ -1,7 +1,5 @@
 """Audits anonymous access to Grafana, and reads its settings and token expiry dates through the HTTP API."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from datetime import datetime

@@ -5,11 +5,11 @@ A rejected callback returns JSON: {"errors": [{"code": ..., "message": ...}]}.
 This module implements `application.LoginApi`.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
+from pathlib import Path
 from urllib.parse import urlencode, urlsplit
 
+from clusterspec.applications.application import AdminClient
 from clusterspec.probes.oidc.relying_party import (
     REASON_CODE,
     REASON_STATE,
@@ -29,13 +29,7 @@ from clusterspec.probes.oidc.relying_party import (
 )
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.applications.application import AdminClient
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 _API = "/api/v2.0"
 ERRORS: Mapping[str, str] = {"state mismatch": REASON_STATE, "invalid_grant": REASON_CODE}

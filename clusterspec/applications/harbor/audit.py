@@ -3,8 +3,6 @@
 Based on Harbor's api/v2.0/swagger.yaml.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import UTC, datetime
 from itertools import count

@@ -3,16 +3,16 @@
 This module implements `application.LoginApi`.
 """
 
-from __future__ import annotations
-
 import hashlib
 import hmac
 import json
 import secrets
+from collections.abc import Generator, Mapping
 from contextlib import AbstractContextManager, contextmanager
-from typing import TYPE_CHECKING
+from pathlib import Path
 from urllib.parse import parse_qs, quote, urlencode, urlsplit
 
+from clusterspec.applications.application import AdminClient
 from clusterspec.applications.session import Login
 from clusterspec.jsonobjects import get_list, mapping_or_empty
 from clusterspec.probes.oidc.pages import extract_text, parse_elements
@@ -36,13 +36,7 @@ from clusterspec.probes.oidc.relying_party import (
 )
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
-    from pathlib import Path
-
-    from clusterspec.applications.application import AdminClient
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 _CLIENT_API = "/_matrix/client/v3"
 _UNKNOWN_USER_ERRORS = frozenset({"M_NOT_FOUND", "M_UNKNOWN"})

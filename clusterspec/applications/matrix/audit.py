@@ -1,7 +1,5 @@
 """Audits anonymous access to Synapse. Its configuration comes from Git, so only its login methods are recorded."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.applications.application import AdminClient

@@ -3,8 +3,6 @@
 A failed request raises `Found`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from urllib.parse import quote

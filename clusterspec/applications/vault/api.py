@@ -4,11 +4,12 @@ An account is an identity entity. Its username is the entity's alias at the moun
 that the role specifies.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from pathlib import Path
+from typing import Any
 from urllib.parse import urlsplit
 
+from clusterspec.applications.application import AdminClient
 from clusterspec.applications.session import Login
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.oidc.relying_party import (
@@ -32,13 +33,7 @@ from clusterspec.probes.oidc.relying_party import (
 )
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.applications.application import AdminClient
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 OIDC_MOUNT = "oidc/"
 ADMIN_POLICY = "admin"

@@ -1,7 +1,5 @@
 """Audits anonymous access to Vault's public hostname. Its settings are read by `probes.settings.platform`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

@@ -1,7 +1,5 @@
 """Detects saved files by polling, which also works on network and container mounts, and unloads edited code."""
 
-from __future__ import annotations
-
 import contextlib
 import importlib
 import linecache

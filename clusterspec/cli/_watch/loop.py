@@ -9,8 +9,6 @@ in `Rerun.pytest_collection`, so that pytest's start-up is already done. A sessi
 * It failed before its wait, for example on an invalid inventory. Wait here for the next trigger, and then try again.
 """
 
-from __future__ import annotations
-
 import argparse
 import os
 import shutil

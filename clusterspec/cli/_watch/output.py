@@ -1,7 +1,5 @@
 """Formats the results of a rerun for the terminal."""
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Iterable, Iterator, Sequence

@@ -4,8 +4,6 @@ Each rerun is a new pytest session, so that no fixture or hook carries state ove
 is saved and waits just before the collection, so the user does not wait for its start-up.
 """
 
-from __future__ import annotations
-
 import gc
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Waits for a reason to rerun or stop: a saved file, Enter or Ctrl-C."""
 
-from __future__ import annotations
-
 import os
 import select
 import signal

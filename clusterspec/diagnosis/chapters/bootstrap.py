@@ -1,7 +1,5 @@
 """Snapshot of the dependencies between workloads, Secrets and operators, used to detect bootstrap cycles."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

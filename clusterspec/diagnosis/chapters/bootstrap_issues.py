@@ -1,7 +1,5 @@
 """Known causes of a bootstrap that does not finish, and of a destroy that is incomplete."""
 
-from __future__ import annotations
-
 from clusterspec.diagnosis.chapters import gitops
 from clusterspec.diagnosis.chapters.bootstrap import Observations
 from clusterspec.diagnosis.known_issue import (

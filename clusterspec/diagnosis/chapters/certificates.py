@@ -1,7 +1,5 @@
 """Snapshot of the websites' TLS certificates and of cert-manager's issuers, Certificates and orders."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Known causes of certificates that are missing, expired, or of the wrong ACME environment."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from clusterspec.diagnosis.chapters import dns

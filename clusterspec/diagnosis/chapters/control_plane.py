@@ -1,7 +1,5 @@
 """Snapshot of the control plane: the API at its VIP and on each node, etcd, leader leases and anonymous access."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Known causes of an unavailable API, missing leaders and unauthorized access."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from clusterspec.diagnosis.chapters import nodes

@@ -1,7 +1,5 @@
 """Known causes that repository checks detect. Some are also visible in the cluster."""
 
-from __future__ import annotations
-
 from clusterspec.diagnosis.known_issue import (
     KnownIssue,
     define_issues,

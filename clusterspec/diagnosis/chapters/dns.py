@@ -3,8 +3,6 @@
 The primary is PowerDNS in the cluster, and the parent is the name server of the parent zone.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import partial

@@ -1,7 +1,5 @@
 """Known causes of DNS records that do not resolve, are not replicated to the VPS, or have a wrong address."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from clusterspec.diagnosis import messages

@@ -1,7 +1,5 @@
 """Predicates that detect the known issues in `dns_issues`."""
 
-from __future__ import annotations
-
 from clusterspec.diagnosis.chapters import public_path
 from clusterspec.diagnosis.chapters.dns import (
     INTERNET,

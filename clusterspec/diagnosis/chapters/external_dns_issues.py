@@ -3,8 +3,6 @@
 The zone's records are read from the zone transfers in the snapshot.
 """
 
-from __future__ import annotations
-
 from clusterspec.diagnosis.chapters.dns import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,

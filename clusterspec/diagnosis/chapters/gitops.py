@@ -1,7 +1,5 @@
 """Snapshot of Flux: its sources, Kustomizations, HelmReleases, Alerts and Deployments."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 

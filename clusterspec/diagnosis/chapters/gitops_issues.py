@@ -1,7 +1,5 @@
 """Known causes of commits that do not reach the cluster, and of a cluster that differs from Git."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.diagnosis.chapters.gitops import Observations

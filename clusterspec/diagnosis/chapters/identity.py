@@ -1,7 +1,5 @@
 """Snapshot of SSO: the identity provider's responses and settings, each login redirect, and waiting pods."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field

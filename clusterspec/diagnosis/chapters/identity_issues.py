@@ -1,7 +1,5 @@
 """Known causes of failed SSO logins, wrong permissions and rejected client secrets."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 
 from clusterspec.diagnosis import messages

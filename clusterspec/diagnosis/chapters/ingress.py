@@ -1,7 +1,5 @@
 """Collects a snapshot of IngressClasses, Ingresses and the ingress controller."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

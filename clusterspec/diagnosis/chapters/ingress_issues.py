@@ -1,7 +1,5 @@
 """Known causes of Ingresses that do not work."""
 
-from __future__ import annotations
-
 from clusterspec.diagnosis.chapters import certificates
 from clusterspec.diagnosis.chapters.ingress import Observations
 from clusterspec.diagnosis.known_issue import (

@@ -1,7 +1,5 @@
 """Collects a snapshot of pod routes, the CNI plugin, MetalLB and cluster DNS."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from ipaddress import IPv4Network

@@ -1,7 +1,5 @@
 """Known causes of unreachable pods and Services, and of cluster DNS failures."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterspec.diagnosis.chapters import dns, nodes

@@ -1,7 +1,5 @@
 """Collects a snapshot of the Node objects and of each node's kubelet, services, interfaces and clock."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, replace

@@ -1,7 +1,5 @@
 """Known causes of nodes that are powered off, NotReady, or different from the inventory."""
 
-from __future__ import annotations
-
 from clusterspec.diagnosis import messages
 from clusterspec.diagnosis.chapters.nodes import READY, Observations, get_ready_status
 from clusterspec.diagnosis.known_issue import (

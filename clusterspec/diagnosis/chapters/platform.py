@@ -1,7 +1,5 @@
 """Collects a snapshot of registry mirrors, the registry cache and the backup CronJobs."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Known causes of failed image pulls and missing backups."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from clusterspec.diagnosis.chapters.platform import Observations

@@ -3,8 +3,6 @@
 The VPS runs a name server and a proxy, and reaches the cluster's VIPs through the tailnet.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

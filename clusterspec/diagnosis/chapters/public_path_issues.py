@@ -1,7 +1,5 @@
 """Known causes of websites that are unreachable from the internet, and of unintended public exposure."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from clusterspec.diagnosis.chapters import certificates

@@ -1,7 +1,5 @@
 """Collects a snapshot of Vault, secret stores, ExternalSecrets, SealedSecrets and their operators."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime

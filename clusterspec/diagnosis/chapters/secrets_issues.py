@@ -1,7 +1,5 @@
 """Known causes of missing, outdated or undecryptable secrets."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from clusterspec.diagnosis.chapters.secrets import Observations

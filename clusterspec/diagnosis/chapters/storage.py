@@ -1,7 +1,5 @@
 """Snapshot of StorageClasses, PersistentVolumes, PVCs, and the workloads that provision and mount volumes."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
 

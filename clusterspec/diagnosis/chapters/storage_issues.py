@@ -1,7 +1,5 @@
 """Known causes of volumes that are not provisioned, not retained or not mounted."""
 
-from __future__ import annotations
-
 from clusterspec.diagnosis.chapters.storage import Observations
 from clusterspec.diagnosis.known_issue import (
     Evidence,

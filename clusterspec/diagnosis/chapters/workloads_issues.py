@@ -1,7 +1,5 @@
 """Known causes of rollouts that do not complete."""
 
-from __future__ import annotations
-
 from clusterspec.diagnosis.chapters.storage_issues import has_rolling_rwo_deployment
 from clusterspec.diagnosis.known_issue import Evidence, KnownIssue, define_issues, find_in_facts
 from clusterspec.probes.workloads.availability import Unhealthy

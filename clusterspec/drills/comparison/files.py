@@ -3,8 +3,6 @@
 A missing or different file counts as lost only if it predates the backup.
 """
 
-from __future__ import annotations
-
 import stat
 from collections import Counter
 from collections.abc import Collection, Iterable

@@ -4,8 +4,6 @@ Restore tests use this to find items that the production application had before 
 application lacks.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Reads production data through a running container, because a restore test never mounts the production PVC."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass, field

@@ -4,8 +4,6 @@ Each comparison raises the same errors as `originals.compare_with_production`, o
 to the backup.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from http import HTTPStatus

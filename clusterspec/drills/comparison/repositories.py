@@ -5,8 +5,6 @@ The refs whose production files have not changed since the backup are expected. 
 them over HTTP, and `git rev-list` must find their objects. A problem that production also has is not a data loss.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping

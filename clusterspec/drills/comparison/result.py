@@ -3,8 +3,6 @@
 Results contain counts and names, never the data itself.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass, field
 

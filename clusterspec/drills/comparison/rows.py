@@ -1,7 +1,5 @@
 """Pairs restored databases with their originals and compares their rows, allowing for dump exclusions."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Rules for differences between restored data and production data."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 BACKUP_LACKS_FILES = Rule(

@@ -3,8 +3,6 @@
 A restore test uses the exclusions to tell data that was left out on purpose from data that was lost.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

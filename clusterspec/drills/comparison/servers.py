@@ -7,8 +7,6 @@ row's checksums, auto-increment ID and date leave the server. Table and column n
 when each table or row was written. The subclasses supply the SQL dialect and interpret that metadata.
 """
 
-from __future__ import annotations
-
 import itertools
 import time
 from abc import ABC, abstractmethod

@@ -5,8 +5,6 @@ the database server itself enforces all limits. The limits need no superuser pri
 `temp_file_limit`. If the server already has a stricter limit, that limit is kept.
 """
 
-from __future__ import annotations
-
 import contextlib
 import secrets
 import threading

@@ -4,8 +4,6 @@ Both files are loaded into this process's memory, because few images include `sq
 client would create files next to it.
 """
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import hashlib

@@ -4,8 +4,6 @@ Backup storage records only the time of the upload (`RestoredBackup.taken`), whi
 The start is therefore looked up in the backup's runs, such as its Jobs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -12,8 +12,6 @@ or if two of these indicators apply. Each indicator alone has a harmless explana
 A missing row of unknown age counts as newer than the backup if it references a newer row.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping, Sequence

@@ -9,8 +9,6 @@ therefore checks the file and each of its parent directories, and relies on thre
 * After a directory is renamed, the copy still has its files under the previous path.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 import stat

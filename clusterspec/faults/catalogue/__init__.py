@@ -11,8 +11,6 @@ No fault skews a node's clock, because the lab's nodes share the host's clock. C
 * The diagnostic check `node-clock-off` reads every node's clock.
 """
 
-from __future__ import annotations
-
 import importlib
 import pkgutil
 from collections.abc import Iterator, Mapping

@@ -3,8 +3,6 @@
 The variant runs features that are only planned for the reference platform.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """DNS, website and tracing faults in the `backlog` lab variant."""
 
-from __future__ import annotations
-
 from clusterspec.faults.catalogue import observability
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, git, network, zones

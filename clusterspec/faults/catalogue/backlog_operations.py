@@ -1,7 +1,5 @@
 """Faults in the `backlog` lab variant: secret rotation, caches, volumes, sandboxing and repository automation."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Data and backup faults. The lab runs neither VolSync nor Longhorn, so their resources are simulated."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import samples

@@ -1,7 +1,5 @@
 """Faults that make existing data disappear, while every pod stays Ready and new data works."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds._builders import change_arguments

@@ -1,7 +1,5 @@
 """Faults in which certificates are expired, never issued, or from the wrong ACME environment."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES, NEW_WEBSITE_SCENARIO
 from clusterspec.faults.fault import Fault

@@ -1,7 +1,5 @@
 """Cilium faults, for the `cilium` lab variant."""
 
-from __future__ import annotations
-
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import cilium, kubernetes, network
 from clusterspec.faults.kinds._builders import add_to_namespace

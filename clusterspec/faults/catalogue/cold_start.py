@@ -1,7 +1,5 @@
 """Faults that do not affect a running platform but prevent it from starting after a power outage."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.faults.catalogue.platform import remove_mirror_fallback

@@ -1,7 +1,5 @@
 """Faults in the Git repository. Each fault uses its own branch."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 
 from clusterspec.faults import symptoms, target_access

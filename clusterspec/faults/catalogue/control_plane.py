@@ -1,7 +1,5 @@
 """Control plane faults: etcd, API servers, the API VIP, leader election, authentication and authorization."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, etcd, files, kubernetes, process

@@ -1,7 +1,5 @@
 """Custom resource faults. The lab does not run the controllers, so each fault writes the status itself."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec.faults.fault import Fault

@@ -1,7 +1,5 @@
 """Silent monitoring faults: every component reports healthy, but metrics, alerts or logs no longer work."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 

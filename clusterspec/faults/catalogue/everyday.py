@@ -1,7 +1,5 @@
 """Faults that break an everyday user action while logins and small requests still work."""
 
-from __future__ import annotations
-
 from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes

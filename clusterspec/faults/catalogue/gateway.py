@@ -3,8 +3,6 @@
 The variant's inventory is only a draft, so these faults use literal object names instead of placeholders.
 """
 
-from __future__ import annotations
-
 import time
 from collections.abc import Mapping
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """Faults in Flux resources and controllers, and cluster changes made outside Git."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.faults import symptoms

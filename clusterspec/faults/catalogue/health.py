@@ -1,7 +1,5 @@
 """Faults in objects that are not in the inventory, which only the generic health scenarios detect."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.faults import symptoms

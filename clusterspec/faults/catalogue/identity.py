@@ -1,7 +1,5 @@
 """SSO faults in the identity provider, its relying parties, and their shared settings."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import certificates, identity, kubernetes

@@ -1,7 +1,5 @@
 """Faults in the lab's real backups: a restic backup of Gitea's volume and a PowerDNS database dump."""
 
-from __future__ import annotations
-
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import backups, kubernetes
 from clusterspec.faults.kinds.patches import EACH_ELEMENT, Also, TextReplaced

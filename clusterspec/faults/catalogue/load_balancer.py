@@ -1,7 +1,5 @@
 """Faults in MetalLB address pools and announcements."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import PUBLIC_HOST_FEATURES
 from clusterspec.faults.fault import Fault

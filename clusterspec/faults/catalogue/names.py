@@ -1,7 +1,5 @@
 """DNS faults: the primary server and its zone, zone transfers, the secondary on the VPS, and delegation."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import files, interception, kubernetes, network, process, zones

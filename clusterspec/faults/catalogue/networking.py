@@ -1,7 +1,5 @@
 """Network faults: pod routes, cluster DNS and the tailnet."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import (
     DNS_DEPENDENT_FEATURES,

@@ -3,8 +3,6 @@
 The lab runs neither Longhorn nor Velero and has only one Kubernetes version, so those objects are simulated.
 """
 
-from __future__ import annotations
-
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples
 from clusterspec.faults.kinds._builders import add_pod_webhook, add_to_namespace

@@ -1,7 +1,5 @@
 """Node faults: power, the kubelet, IP addresses and Node objects."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterspec.faults import symptoms, target_access

@@ -1,7 +1,5 @@
 """Faults in metrics, alerts, logs and traces. Each alerting rule in the lab has a fault that triggers it."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Faults in path MTU discovery between PowerDNS and the VPS."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue import names
 from clusterspec.faults.fault import Fault

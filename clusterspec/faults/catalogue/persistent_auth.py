@@ -1,7 +1,5 @@
 """Faults in the sealing key pair, which is stored in layer 00 and survives rebuilds."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Faults in the registry cache, backups and startup order."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Faults on the path from the internet: the VPS proxy and the ingress controller behind it."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.catalogue.names import (
     DNS_DEPENDENT_FEATURES,

@@ -1,7 +1,5 @@
 """Latent faults that take effect at the next restart, certificate renewal or node failure."""
 
-from __future__ import annotations
-
 import secrets as random
 from base64 import b64encode
 

@@ -1,7 +1,5 @@
 """Faults that exhaust capacity, let credentials expire, allow anonymous access, or make changes outside Git."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import etcd, files, identity, kubernetes, products, samples, zones

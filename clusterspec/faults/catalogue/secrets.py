@@ -1,7 +1,5 @@
 """Faults in Vault, External Secrets, Reloader and sealed-secrets."""
 
-from __future__ import annotations
-
 from typing import Any
 
 from clusterspec.faults import symptoms

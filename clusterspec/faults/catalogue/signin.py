@@ -1,7 +1,5 @@
 """Login faults that are not visible in the identity provider's settings."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes

@@ -1,7 +1,5 @@
 """Faults in StorageClasses, PersistentVolumeClaims and the Deployments that mount them."""
 
-from __future__ import annotations
-
 from clusterspec.faults import symptoms
 from clusterspec.faults.fault import Fault
 from clusterspec.faults.kinds import kubernetes, samples

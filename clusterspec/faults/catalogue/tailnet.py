@@ -1,7 +1,5 @@
 """Tailscale and Headscale faults, for the `tailnet` lab variant. Comments cite upstream issue numbers."""
 
-from __future__ import annotations
-
 from datetime import timedelta
 
 from clusterspec.faults import symptoms

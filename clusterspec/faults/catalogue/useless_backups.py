@@ -1,7 +1,5 @@
 """Backups that succeed and can be restored but are incomplete, modelled on reports of failed restores."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

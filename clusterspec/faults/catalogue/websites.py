@@ -1,7 +1,5 @@
 """Faults that affect visitors of a published website."""
 
-from __future__ import annotations
-
 from clusterspec.faults.catalogue.names import DNS_DEPENDENT_FEATURES
 from clusterspec.faults.catalogue.public_path import add_test_ingress
 from clusterspec.faults.fault import Fault

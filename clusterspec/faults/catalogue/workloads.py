@@ -1,7 +1,5 @@
 """Faults that affect only the next pod, rollout or drain: quotas, webhooks, PDBs, paused and idle workloads."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Functions that return the fault kinds which several modules of the catalogue have in common."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from typing import Any
 

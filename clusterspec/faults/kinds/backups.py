@@ -3,8 +3,6 @@
 `place` is the API path of the backup CronJob. The backup store is the lab machine that holds the restic repositories.
 """
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Mapping
 from dataclasses import dataclass, field

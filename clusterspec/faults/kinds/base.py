@@ -9,8 +9,6 @@ injection. `memo["was"]` maps each place to its original state. `memo["held"]` l
 reconciliation is suspended, so that a controller such as Flux does not undo the fault.
 """
 
-from __future__ import annotations
-
 from abc import ABC, abstractmethod
 from collections.abc import Iterable
 from typing import Any

@@ -1,7 +1,5 @@
 """Fault kinds that make the data of a built-in canary disappear, and bring it back on revert."""
 
-from __future__ import annotations
-
 import secrets
 from collections.abc import Iterable
 from dataclasses import dataclass

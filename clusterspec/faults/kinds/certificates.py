@@ -1,7 +1,5 @@
 """Fault kinds that give a website an expired certificate or a certificate from the wrong CA."""
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Fault kinds that change individual Cilium agents and endpoints."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 These kinds need a lab, and save no state.
 """
 
-from __future__ import annotations
-
 import json
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ A backup of each changed file stays next to the file until everything is restore
 faults therefore holds no file content, and a revert can safely be interrupted at any point.
 """
 
-from __future__ import annotations
-
 import re
 import shutil
 from collections.abc import Callable, Iterable

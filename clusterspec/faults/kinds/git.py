@@ -1,7 +1,5 @@
 """Fault kinds that push a branch of Flux manifests, or a commit, to the platform's Git repository."""
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterable, Mapping
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """A fault kind that changes a record at the lab's external DNS provider, which only the `gateway` variant has."""
 
-from __future__ import annotations
-
 import base64
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ Changes go through the Keycloak admin API at its public hostname. Other provider
 A `party` is a relying party's name in the inventory.
 """
 
-from __future__ import annotations
-
 import secrets
 from base64 import b64decode
 from collections.abc import Mapping

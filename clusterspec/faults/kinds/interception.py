@@ -1,7 +1,5 @@
 """A fault kind that truncates zone transfers with a proxy on the lab's gateway, in front of the primary DNS server."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal

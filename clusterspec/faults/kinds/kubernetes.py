@@ -4,8 +4,6 @@
 disk before the change. Paths, patches and manifests may contain placeholders.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field

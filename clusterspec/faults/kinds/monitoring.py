@@ -1,7 +1,5 @@
 """Fault kinds for Prometheus and Alertmanager, and symptoms (`detect_*`) that are observed through monitoring."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass

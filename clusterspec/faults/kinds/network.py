@@ -3,8 +3,6 @@
 Powering off the host removes the namespace and the fault, which leaves nothing to revert.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ A plain merge patch can only replace a list or a string as a whole; `EACH_ELEMEN
 existing value.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass

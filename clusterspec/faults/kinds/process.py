@@ -3,8 +3,6 @@
 A lab's services run under the s6 supervisor. `place` is the name of a selected host.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from collections.abc import Iterable

@@ -1,7 +1,5 @@
 """Fault kinds that add resources to Vault, the identity provider or Gitea through their APIs."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Mapping
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Reverting the fault also deletes the rejected pods, because health checks would 
 hour.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.faults.kinds.files import FileChanged

@@ -3,8 +3,6 @@
 The objects go into the external-dns namespace, because no scenario counts the pods there.
 """
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

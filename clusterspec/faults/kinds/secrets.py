@@ -3,8 +3,6 @@
 The saved state is written to disk, so it contains only API paths, never secret values.
 """
 
-from __future__ import annotations
-
 import base64
 import secrets
 from collections.abc import Callable, Iterable, Mapping

@@ -8,8 +8,6 @@ Most kinds need a lab. Kinds that use only the VPS's Tailscale client, or the co
 work on other clusters.
 """
 
-from __future__ import annotations
-
 import contextlib
 import sqlite3
 from collections.abc import Callable, Generator, Iterable

@@ -1,7 +1,5 @@
 """Combine several fault kinds into a single fault."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ The primary DNS server runs in the cluster, and the secondary runs on the VPS. T
 two: `CLUSTER` or `VPS`.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import threading

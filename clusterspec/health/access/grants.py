@@ -1,7 +1,5 @@
 """Find excessive RBAC permissions of anonymous users, ServiceAccount groups and pods."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding

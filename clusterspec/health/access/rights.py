@@ -3,8 +3,6 @@
 A "forbidden" error in a pod's log may be outdated, because the permission may have been granted since.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Literal

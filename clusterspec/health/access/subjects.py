@@ -3,8 +3,6 @@
 Bindings to missing ServiceAccounts are common in healthy clusters, so one is only reported after a logged denial.
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 Kubernetes keeps no record of a create request that a quota rejected, so a quota can only be named as a possible cause.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Explain why the API server rejects a workload's pods: quotas, Pod Security, policies or webhooks."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

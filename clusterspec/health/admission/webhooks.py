@@ -1,7 +1,5 @@
 """Find admission webhooks that block pod creation, including the creation of their own pods."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding

@@ -3,8 +3,6 @@
 The API does not show what a script does, so a CronJob is only a presumed backup unless it is annotated as one.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase

@@ -4,8 +4,6 @@ A plan alone is not enough: data counts as backed up only with unexpired evidenc
 included that exact PVC.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace

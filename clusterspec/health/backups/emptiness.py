@@ -6,8 +6,6 @@ hostPath volumes, and report the whole file system for a directory.
 Throughout this module, `claim` is the recreated PVC and `former` is the PersistentVolume that it used before.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from typing import NamedTuple
 

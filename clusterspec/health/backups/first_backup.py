@@ -1,7 +1,5 @@
 """Limits how long a backup plan may go without its first success."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

@@ -1,7 +1,5 @@
 """Distinguishes application data in a hostPath volume from the node's own files and the state of node agents."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 

@@ -1,7 +1,5 @@
 """Finds the inline volumes that a CronJob or Velero's node agent has backed up."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Sequence
 from fnmatch import fnmatchcase
 

@@ -3,8 +3,6 @@
 Such a volume is not an API object, so it is named after its source: "InlineVolume home/hostPath:/srv/postgres".
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator, Mapping

@@ -5,8 +5,6 @@ A Backup also succeeds with "nothing to backup". Only its Jobs' volumes or its S
 The `snapshot` parameter holds the cluster's API objects and is unrelated to K8up's Snapshot kind.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

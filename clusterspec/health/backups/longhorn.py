@@ -3,8 +3,6 @@
 A RecurringJob selects volumes by label (app/recurringjob/volume.go in Longhorn).
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace

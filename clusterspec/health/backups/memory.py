@@ -3,8 +3,6 @@
 The file maps each PVC or database to its plan.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Tool-independent data classes for backups and their runs."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

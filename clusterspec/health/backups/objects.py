@@ -1,7 +1,5 @@
 """Reads the resources of backup tools using the field paths in ``tools.toml``."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from datetime import UTC

@@ -1,7 +1,5 @@
 """Indexes the IP addresses and hostnames that point into the cluster."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 

@@ -1,7 +1,5 @@
 """Collects the backups of all tools. Simple tools are read here; the others have their own modules."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Reads CloudNativePG clusters and their backups."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from dataclasses import replace

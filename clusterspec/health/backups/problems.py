@@ -1,7 +1,5 @@
 """Finds backup problems that the backup objects do not report in their own status."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

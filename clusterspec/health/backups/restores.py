@@ -1,7 +1,5 @@
 """Stores restore test results, one file per scenario so that parallel scenarios do not conflict."""
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Iterator
 from dataclasses import dataclass

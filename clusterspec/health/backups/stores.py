@@ -3,8 +3,6 @@
 The addresses in the backup's configuration are resolved to nodes and Services, and the Services to their servers' PVCs.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The table of `clusterspec backups` and of the report: a row for each PVC, database and inline volume."""
 
-from __future__ import annotations
-
 import json
 from collections import Counter
 from collections.abc import Iterator, Sequence

@@ -4,8 +4,6 @@ This module also preserves the names that the backup checks need, by reading the
 writing them back afterwards.
 """
 
-from __future__ import annotations
-
 import copy
 import re
 from collections.abc import Mapping, Sequence

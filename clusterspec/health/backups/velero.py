@@ -6,8 +6,6 @@ pkg/backup/actions/csi/pvc_action.go in Velero v1.18.3. The `snapshot` parameter
 not a volume snapshot.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import replace

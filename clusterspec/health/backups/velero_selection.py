@@ -3,8 +3,6 @@
 The logic follows pkg/backup/item_backupper.go and pkg/util/podvolume/pod_volume.go.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from fnmatch import fnmatchcase
 

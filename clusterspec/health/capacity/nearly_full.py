@@ -1,7 +1,5 @@
 """Find nearly full quotas, nodes, address pools and ConfigMaps. The run history tracks their growth."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress

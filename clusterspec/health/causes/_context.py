@@ -1,7 +1,5 @@
 """Describes a root cause further: what its owner says, which objects its message names, and what it depends on."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Says which revision a failure began with, from the history that workloads, Flux and Argo CD keep."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

@@ -3,8 +3,6 @@
 A provider is a CNI plugin, a CSI driver, a webhook server, a controller or a kubelet.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

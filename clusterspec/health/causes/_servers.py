@@ -5,8 +5,6 @@ confirms them: a pod logs a DNS timeout, for example, while CoreDNS logs that it
 Throughout this module, `effect` is the client's finding.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Follows `Finding.because` from a finding to the findings that explain it."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -4,8 +4,6 @@ A route is an Ingress or a similar object, such as an HTTPRoute. Hostnames and I
 references of the pseudo-kind "Host".
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """The result types of root cause analysis."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

@@ -1,7 +1,5 @@
 """Infers from cluster objects which websites are down, and why."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 

@@ -7,8 +7,6 @@ A path is a chain of dependencies that begins at the failing object or host (the
 if its failure makes the start fail, and soft otherwise.
 """
 
-from __future__ import annotations
-
 from collections import deque
 from collections.abc import Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Finds Certificates that are Ready with their old certificate, although cert-manager cannot issue the next one."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 
 from clusterspec.findings.finding import Finding

@@ -5,8 +5,6 @@ even by a second, and does not back off after a success (`pkg/util/pki/renewalti
 Secret, only one is issued (`CertificateOwnsSecret`), so they do not loop; `WrittenTwice` covers that case.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ Cluster snapshots contain no Secret values. Instead, the public fields of a Secr
 key IDs) are stored in a synthetic `status` of the Secret.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding

@@ -1,7 +1,5 @@
 """Extract the public certificate fields that a snapshot keeps from a Secret."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 
 from clusterspec.jsonobjects import JsonObject

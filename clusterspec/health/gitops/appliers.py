@@ -1,7 +1,5 @@
 """Map GitOps resources to the objects they apply, and find the change that preceded a failure."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator
 

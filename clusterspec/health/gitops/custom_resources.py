@@ -4,10 +4,8 @@ A Kustomization without `wait` is Ready regardless of these resources, and one w
 messages.
 """
 
-from __future__ import annotations
-
+from collections.abc import Collection, Iterator
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -18,13 +16,8 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.flux import FLUX_GROUP
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.gitops import flux
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator
-
-    from clusterspec.probes.cluster.kubeapi import Api
 
 TERRAFORM_API_GROUP = "infra.contrib.fluxcd.io"
 """The API group of tofu-controller. Its objects are checked even if no Kustomization applies them."""

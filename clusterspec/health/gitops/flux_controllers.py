@@ -1,7 +1,5 @@
 """Find Flux controllers that are scaled to zero."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding

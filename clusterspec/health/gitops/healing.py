@@ -1,7 +1,5 @@
 """Find Argo CD Applications that self-heal the same objects repeatedly although every sync succeeds."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Detect Flux failures that refer to a superseded revision or spec."""
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube import flux

@@ -1,7 +1,5 @@
 """Find objects with two writers, both of which may report success."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 

@@ -1,17 +1,12 @@
 """Check whether a new cluster has converged: all Flux objects are Ready and all workloads available."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from clusterspec.health.gitops import custom_resources
 from clusterspec.health.workloads import readiness
 from clusterspec.kube.flux import FLUX_GROUP
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import flux
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 
 @dataclass(frozen=True, slots=True)

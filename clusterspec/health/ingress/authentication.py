@@ -1,7 +1,5 @@
 """Read a proxy's access controls from annotations, Traefik middlewares, route filters and policies."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Recognize ingress controllers that ignore the Secret in `spec.tls`."""
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty

@@ -1,7 +1,5 @@
 """Finds Ingresses that their controller ignores while it serves others."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

@@ -3,8 +3,6 @@
 A host is published as soon as a route names it, whether or not a controller serves that route.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping

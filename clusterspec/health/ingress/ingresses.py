@@ -3,8 +3,6 @@
 An uncertain finding is a `suspect` with the check "other", so it appears only as a possible cause of a failed request.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

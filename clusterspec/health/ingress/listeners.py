@@ -1,7 +1,5 @@
 """Find where a route's requests enter the cluster: a Gateway listener or an ingress controller."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Mapping

@@ -1,7 +1,5 @@
 """Find Ingresses whose host or path disagrees with the backend application's settings."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Find the backend Services of product-specific route kinds."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Find the Ingresses and routes that serve a host, and the Service of their controller."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 

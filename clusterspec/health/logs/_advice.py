@@ -1,7 +1,5 @@
 """Chooses the advice for a logged error, which is a specific fix if the pod's spec confirms the cause."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.findings.ref import Ref

@@ -1,7 +1,5 @@
 """Splits a log into entries: a line and the lines that continue its message, without stack frames."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Quotes log excerpts for a failing container and for the other containers ("neighbors") in its pod."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Recognizes the lines that a launcher, such as npm, s6 or a shell, logs after the program has exited."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

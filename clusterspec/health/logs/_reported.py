@@ -1,7 +1,5 @@
 """Decides whether an error of a ready container is already reported by a finding."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 

@@ -1,7 +1,5 @@
 """Finds causes in a failing container's log: a Service, RBAC, a full volume, a Secret or DNS."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

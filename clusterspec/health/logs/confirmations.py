@@ -1,7 +1,5 @@
 """Uses cluster state to confirm or explain an error in a ready container's log."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Finds errors about other objects in the logs of cluster-wide controllers."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 

@@ -4,8 +4,6 @@ The last group of nearby error lines counts as the failure. Its most informative
 finding's message, and the best few entries around that line go into the excerpt.
 """
 
-from __future__ import annotations
-
 import re
 from enum import IntEnum, auto
 from itertools import takewhile

@@ -1,7 +1,5 @@
 """Reports containers that Kubernetes considers healthy but whose logs show failures."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Sequence

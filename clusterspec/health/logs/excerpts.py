@@ -8,8 +8,6 @@ The lines kept depend on the container's state. Several states can apply, as for
 * Neighbor (another container in the pod of a failing one): `Log.text` gets the errors at the end of the log.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Collection
 from datetime import datetime
 from functools import partial

@@ -1,7 +1,5 @@
 """Logs from a support bundle or a dump, served as the API would serve them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from datetime import datetime, timedelta

@@ -3,8 +3,6 @@
 Healthy programs log errors too, so even a warning requires additional evidence.
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.findings.ref import Ref

@@ -1,7 +1,5 @@
 """Recognizes logged errors that the pod's spec shows to be harmless."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 

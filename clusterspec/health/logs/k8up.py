@@ -4,8 +4,6 @@ K8up ignores restic's exit status 3, and counts the errors of each PVC: restic/c
 restic/logging/logging.go, v2.13.1.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

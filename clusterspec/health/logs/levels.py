@@ -1,7 +1,5 @@
 """Parses the level of a log line. The level takes precedence over keywords in the message."""
 
-from __future__ import annotations
-
 import re
 from typing import Literal
 

@@ -4,8 +4,6 @@ A line's level and keywords decide whether it is an error. Lines that differ onl
 one error, and the gaps between the occurrences show whether that error is still going on.
 """
 
-from __future__ import annotations
-
 import re
 import statistics
 from collections import defaultdict

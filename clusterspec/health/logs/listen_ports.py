@@ -1,7 +1,5 @@
 """Finds the log line in which a server announces the port that it listens on."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.health.logs import lines

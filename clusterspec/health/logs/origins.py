@@ -3,8 +3,6 @@
 The direction of the connection decides: failures of outbound connections are the program's own.
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.health.logs import signatures

@@ -8,8 +8,6 @@ The files come from a support bundle or cluster dump. Filler is path text that i
 "stdout" or a hash.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter, defaultdict
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Quotes container logs as evidence in findings, and recognizes such quotes later."""
 
-from __future__ import annotations
-
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 

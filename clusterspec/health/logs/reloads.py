@@ -1,7 +1,5 @@
 """Finds containers that rejected a configuration change and would fail at their next restart."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 

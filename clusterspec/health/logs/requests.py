@@ -1,7 +1,5 @@
 """Reads container logs through the API server, which fetches them from the kubelets."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable

@@ -3,8 +3,6 @@
 Programs often log retries at level info, so the level is ignored. Use this only for containers that are known to fail.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Sequence

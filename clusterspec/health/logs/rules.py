@@ -1,7 +1,5 @@
 """Rules shared by the log analyzers."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import CONTAINER_LOGS, Rule
 
 NO_SPACE_LEFT = Rule(

@@ -1,7 +1,5 @@
 """Selects the logs to read: one replica of each workload's containers, up to a limit."""
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable
 
 from clusterspec.findings.ref import Ref

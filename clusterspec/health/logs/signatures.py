@@ -1,7 +1,5 @@
 """Loads ``signatures.toml``: known log phrases that indicate a kind of failure or a harmless event."""
 
-from __future__ import annotations
-
 import re
 import tomllib
 from collections.abc import Iterable

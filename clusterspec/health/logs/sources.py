@@ -1,7 +1,5 @@
 """The interface for reading container logs from the API or from a file."""
 
-from __future__ import annotations
-
 from datetime import datetime
 from enum import StrEnum
 from typing import NamedTuple, Protocol

@@ -4,8 +4,6 @@ The layout is NODE/kubernetes-logs/NAMESPACE/NAME.log, with NAME-exited.log for 
 the node's address or name. Depending on the collector, NAME is the name of the container or of the pod.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Sequence
 

@@ -1,7 +1,5 @@
 """Parses the timestamps that applications log, for support bundles and dumps without kubelet timestamps."""
 
-from __future__ import annotations
-
 import re
 from calendar import isleap
 from contextlib import suppress

@@ -1,7 +1,5 @@
 """Finds the nodes from which MetalLB's speaker can announce an address."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 

@@ -1,7 +1,5 @@
 """Extract hostnames and ports from settings, scripts and log lines."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Container
 

@@ -3,8 +3,6 @@
 Both the setting and the log errors are required: a setting may be unused, and healthy programs log errors.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -5,8 +5,6 @@ plugin/template/template.go). A snapshot omits the Corefile, so it is evaluated 
 stored, under the key `REFUSED_SERVICES_FIELD`.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field

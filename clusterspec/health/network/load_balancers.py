@@ -1,7 +1,5 @@
 """Find Services without an external address, or with a MetalLB address that no node announces."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

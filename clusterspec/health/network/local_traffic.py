@@ -3,8 +3,6 @@
 Such a Service drops connections from nodes that run none of its pods.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.finding import Evidence, Finding

@@ -1,7 +1,5 @@
 """Find the pods that serve the cluster DNS, and the pods that bypass it."""
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex
 from clusterspec.health.references import messages

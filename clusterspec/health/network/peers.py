@@ -4,8 +4,6 @@ Two cases are covered: a Service that selects pods of different programs, and a 
 pods than it has replicas. Either may be intended, so each is reported only together with a failure.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 

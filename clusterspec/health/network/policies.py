@@ -3,8 +3,6 @@
 The findings are only possible causes (`suspect`), because the CNI plugin may not enforce the policies.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from ipaddress import ip_address, ip_network
 

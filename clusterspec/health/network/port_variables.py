@@ -4,8 +4,6 @@ Cluster snapshots are scrubbed of Secret values. Secrets are therefore checked d
 is stored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

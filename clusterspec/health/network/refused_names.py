@@ -1,7 +1,5 @@
 """Find Services whose DNS names CoreDNS is configured to reject."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 

@@ -1,7 +1,5 @@
 """Network rules shared by several analyzers."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 SELECTOR_TOO_WIDE = Rule(

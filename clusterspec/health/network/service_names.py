@@ -1,7 +1,5 @@
 """Resolve hostnames and IP addresses to Services."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref

@@ -6,8 +6,6 @@ port that the container does declare gets no traffic from any Service.
 A mismatch that may be harmless is a `suspect` with the check "other".
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping

@@ -3,8 +3,6 @@
 A state that may be intended gets the check "other".
 """
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections import Counter, defaultdict

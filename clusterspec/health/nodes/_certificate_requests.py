@@ -1,7 +1,5 @@
 """Finds nodes whose kubelet has requested a certificate that nobody approves."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 A pod is "excused" if it can run only on optional nodes and they are offline.
 """
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import (
     WORKLOAD_KINDS,

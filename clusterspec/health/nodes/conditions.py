@@ -1,7 +1,5 @@
 """Report node conditions that no other rule covers."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding

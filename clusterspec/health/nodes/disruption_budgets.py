@@ -4,8 +4,6 @@ Some operators, such as Longhorn and CloudNativePG, keep a PodDisruptionBudget t
 ("lift") it during a drain. It is reported only right before a drain, and only if the operator could not release it.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

@@ -3,8 +3,6 @@
 Either may be intended, so each is reported only with further evidence.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Simulate the loss of a failure domain: all nodes with one label value, such as a zone or hypervisor."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass, replace

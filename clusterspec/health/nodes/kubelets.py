@@ -1,7 +1,5 @@
 """Find nodes from which the API server cannot fetch logs. `kubectl exec` and `port-forward` fail too."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding

@@ -6,8 +6,6 @@ Sources: longhorn/longhorn-manager, controller/{instance_manager,node}_controlle
 cloudnative-pg/cloudnative-pg, internal/controller/replicas.go, a95a534d.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 from typing import NamedTuple

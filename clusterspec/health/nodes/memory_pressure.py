@@ -3,8 +3,6 @@
 A victim is a container that appears to have been killed by the node's memory shortage rather than by its own fault.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

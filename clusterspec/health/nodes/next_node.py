@@ -4,8 +4,6 @@ Only working workloads are checked, because a drain cannot hurt one that is alre
 running backup, count only right before a drain (`Expectations.before_drain`).
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from collections.abc import Callable, Iterable, Iterator, Mapping

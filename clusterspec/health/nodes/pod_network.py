@@ -1,7 +1,5 @@
 """Find nodes without a working pod network, and trace the outage to their CNI plugin."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

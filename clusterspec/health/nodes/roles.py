@@ -1,7 +1,5 @@
 """Identify control-plane nodes, and advise on nodes that accept no pods."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.findings.ref import Ref

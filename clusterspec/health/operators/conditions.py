@@ -1,7 +1,5 @@
 """Finds objects of any kind whose status reports a failure, or that are not being reconciled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 

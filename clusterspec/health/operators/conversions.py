@@ -1,7 +1,5 @@
 """Finds custom resource kinds that the API cannot list because their conversion webhook fails."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

@@ -1,7 +1,5 @@
 """Finds objects that are stuck in Terminating."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Evidence, Finding

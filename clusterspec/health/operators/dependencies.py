@@ -1,7 +1,5 @@
 """Finds the objects whose failure could explain another object's failed status."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

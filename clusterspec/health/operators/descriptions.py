@@ -1,7 +1,5 @@
 """Loads and matches operator-specific rules from ``operators.toml`` and the user's own files."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

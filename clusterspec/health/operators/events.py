@@ -1,7 +1,5 @@
 """Finds failures that a controller reports only through Events, not through conditions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import replace

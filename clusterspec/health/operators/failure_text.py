@@ -1,7 +1,5 @@
 """Distinguishes status text that names a failure from text that only describes its consequences."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.findings.ref import Ref

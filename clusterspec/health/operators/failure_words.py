@@ -1,7 +1,5 @@
 """Recognizes failure keywords in any spelling, such as JobFailed, HEALTH_ERR or "failed to sync"."""
 
-from __future__ import annotations
-
 import re
 
 # TFExecPlanFailed -> TF, Exec, Plan, Failed

@@ -1,7 +1,5 @@
 """Finds scheduled objects, such as backups, whose last run or last success is too old."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

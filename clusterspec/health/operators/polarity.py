@@ -4,8 +4,6 @@ Conditions differ in polarity: a "good" type such as Ready should be True, and a
 False.
 """
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.health.operators.failure_words import has_failure_keyword

@@ -1,7 +1,5 @@
 """Finds objects that are not reconciled: unobserved changes, late renewals and unaccepted routes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Rules shared by the status analyzers."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 SUSPENDED = Rule(

@@ -1,7 +1,5 @@
 """Selects the status condition that best explains why an object is failing."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Sequence

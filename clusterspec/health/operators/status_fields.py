@@ -1,7 +1,5 @@
 """Finds failures in status fields other than conditions: phase, state, health, result and error."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -4,8 +4,6 @@ A part is the status itself or a mapping nested in it, such as the status of one
 history or desired state are skipped.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

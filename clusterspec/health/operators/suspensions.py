@@ -1,7 +1,5 @@
 """Finds objects that were suspended or paused manually and not resumed."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

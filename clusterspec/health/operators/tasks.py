@@ -1,7 +1,5 @@
 """Decides when the failure of a one-time task, such as a Backup, is no longer relevant."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Hashable

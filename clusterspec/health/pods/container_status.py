@@ -5,8 +5,6 @@ subclass `containers.Container` therefore calls `_is_between_crashes`, and then 
 finding must wait. It compares `_seconds_starting` with the grace period of a container that is not ready.
 """
 
-from __future__ import annotations
-
 import math
 from dataclasses import dataclass
 from typing import Any

@@ -1,7 +1,5 @@
 """Explain why a container is not running or not ready."""
 
-from __future__ import annotations
-
 import math
 import re
 from collections.abc import Iterator

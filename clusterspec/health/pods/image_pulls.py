@@ -1,7 +1,5 @@
 """Explain an image pull failure and choose the matching remediation."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec.findings.finding import Finding

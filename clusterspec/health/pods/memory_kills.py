@@ -1,7 +1,5 @@
 """Find containers that were OOM-killed and are running again."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Evidence, Finding

@@ -1,7 +1,5 @@
 """Extract the program that an exec probe runs. Snapshots omit its arguments, which may be secret."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from itertools import dropwhile

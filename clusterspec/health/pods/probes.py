@@ -1,7 +1,5 @@
 """Interpret a container's probe together with the kubelet's Events about it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

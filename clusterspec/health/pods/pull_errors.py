@@ -3,8 +3,6 @@
 containerd, CRI-O and Docker wrap these in their own text, and may include only part of the response.
 """
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

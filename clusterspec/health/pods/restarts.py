@@ -1,7 +1,5 @@
 """Interpret the last termination in a container's status."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

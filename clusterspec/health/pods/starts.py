@@ -1,7 +1,5 @@
 """Explain scheduled pods that do not start although no container reports an error, and evicted pods."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Extract references from custom resources, using common field naming conventions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, cast

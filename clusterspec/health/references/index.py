@@ -1,7 +1,5 @@
 """Index the references between objects in both directions."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

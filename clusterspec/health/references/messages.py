@@ -1,7 +1,5 @@
 """Extract the objects that an error message or log points to as the cause."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

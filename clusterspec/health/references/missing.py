@@ -1,7 +1,5 @@
 """Find broken references. Each finding is about the missing object and lists the objects that need it."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """A reference from one object to another."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from typing import Literal
 

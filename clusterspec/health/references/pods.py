@@ -1,7 +1,5 @@
 """Extract the references of pods and workloads to Secrets, ConfigMaps, PVCs and other objects."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.ref import Ref

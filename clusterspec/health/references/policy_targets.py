@@ -1,7 +1,5 @@
 """Find policies that have no effect because their target does not exist."""
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Determines how much of a snapshot a scenario could check, which decides whether it can pass."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace

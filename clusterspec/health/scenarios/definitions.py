@@ -1,7 +1,5 @@
 """Defines the health scenarios and the resource kinds that each one needs."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 

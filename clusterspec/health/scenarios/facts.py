@@ -1,7 +1,5 @@
 """Converts snapshot objects and findings to the facts that `diagnosis` matches against known issues."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Mapping, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Lists each website and workload with its state, for the report of `clusterspec check`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 
 from clusterspec.findings.ref import Ref

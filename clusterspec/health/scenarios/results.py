@@ -3,8 +3,6 @@
 A chain is a root cause together with the findings that it causes.
 """
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Collection, Iterable, Sequence
 from dataclasses import replace

@@ -5,8 +5,6 @@ broader scenario ("flux" shares those of "workloads"), and opt-in findings, whic
 runs.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Evaluates the ``@health`` scenarios on a snapshot without pytest, for `clusterspec check`."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import replace
 from datetime import date

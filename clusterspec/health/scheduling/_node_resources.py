@@ -1,7 +1,5 @@
 """Explains why a pod cannot be scheduled when it needs a host port or a device, rather than CPU or memory."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 In this module, `spec` is always a pod spec.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 

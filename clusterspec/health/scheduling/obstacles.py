@@ -4,8 +4,6 @@ The message is split into reasons, each classified as an `Obstacle`. It is often
 the pod's selectors, volumes and tolerations again.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Sequence

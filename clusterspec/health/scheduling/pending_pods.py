@@ -1,7 +1,5 @@
 """Explain why a pod has not been scheduled."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding

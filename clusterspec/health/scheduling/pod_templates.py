@@ -1,7 +1,5 @@
 """The pod templates of a snapshot's workloads."""
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.kube.objects import without_test_objects

@@ -1,7 +1,5 @@
 """Simulate whether pods could be rescheduled, and the effects of losing one node."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping, Sequence
 

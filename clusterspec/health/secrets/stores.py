@@ -1,7 +1,5 @@
 """Find External Secrets stores that no controller has validated."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 
 from clusterspec.findings.finding import Finding

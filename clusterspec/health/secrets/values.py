@@ -1,7 +1,5 @@
 """Detect malformed Secret values. A snapshot records only the type of flaw, never the value."""
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Iterator, Mapping

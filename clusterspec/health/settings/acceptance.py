@@ -1,7 +1,5 @@
 """Match findings against ``[[accepted]]`` entries, each of which has a justification and an expiry date."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from datetime import date

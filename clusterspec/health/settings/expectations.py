@@ -1,7 +1,5 @@
 """User-declared expectations that cannot be derived from the cluster's objects."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from pathlib import Path

@@ -4,8 +4,6 @@ A reason is usually the name of a rule. Some rules instead "quote" a controller:
 BuildFailed, from an object's status or Event. Quoted reasons cannot be listed in advance.
 """
 
-from __future__ import annotations
-
 import re
 from difflib import get_close_matches
 

@@ -7,8 +7,6 @@ did not run, so the scenario becomes a known failure, not a pass. Both stages ma
 `catalogue.list_names`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from dataclasses import replace
 from datetime import date

@@ -1,7 +1,5 @@
 """Find settings that match nothing in the cluster. A typo would otherwise look like a healthy result."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Reads a directory, an archive or stdin and classifies files by content. Logs keep only their tail."""
 
-from __future__ import annotations
-
 import io
 import os
 import re

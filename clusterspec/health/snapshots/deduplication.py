@@ -1,7 +1,5 @@
 """Shares identical fields between pods of the same owner, to save memory and time on large clusters."""
 
-from __future__ import annotations
-
 from typing import Any, cast
 
 from clusterspec.jsonobjects import JsonObject

@@ -3,8 +3,6 @@
 Terminal noise is removed first. Each document is then parsed separately, and a damaged list keeps its intact items.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

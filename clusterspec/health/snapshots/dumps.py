@@ -4,8 +4,6 @@
 `parse`, `extract_objects` and `extract_logs` do the same for a plain mapping of files, without that record.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from contextlib import suppress

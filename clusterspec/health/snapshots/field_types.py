@@ -3,8 +3,6 @@
 Rules rely on the API's types: ``restartCount: "9"`` would crash them, and ``ready: "false"`` would count as true.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterable

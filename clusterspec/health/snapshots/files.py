@@ -1,7 +1,5 @@
 """Saves snapshots, and loads them from snapshot files, kubectl output and support bundles."""
 
-from __future__ import annotations
-
 import copy
 import gzip
 import json

@@ -1,7 +1,5 @@
 """Redacts likely secrets in free text, such as commit subjects, URLs and routing rules."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.health.snapshots import tokens

@@ -1,7 +1,5 @@
 """An allowlist of kind-specific fields that secret redaction (scrubbing) must keep in a snapshot."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass

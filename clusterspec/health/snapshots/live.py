@@ -1,7 +1,5 @@
 """Takes a snapshot from an API server: one list of each kind, and the logs of a few containers."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial

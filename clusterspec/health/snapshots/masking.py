@@ -5,8 +5,6 @@ secret that is an ordinary word is therefore left inside names that are public a
 is redacted completely, with a marker that names no variable.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from collections.abc import Collection, Mapping

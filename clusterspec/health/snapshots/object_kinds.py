@@ -1,7 +1,5 @@
 """Infers an object's missing `kind`. Go's typed clients leave it empty, so many dumps lack it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import NamedTuple

@@ -1,7 +1,5 @@
 """Tracks the parts of a cluster dump that were skipped or damaged."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from dataclasses import dataclass
 from enum import Enum

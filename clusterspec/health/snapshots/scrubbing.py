@@ -5,8 +5,6 @@ and hostnames. Secrets and ConfigMaps keep their keys. Messages and logs are kep
 the cluster's Secrets, and token-like words from any setting are redacted.
 """
 
-from __future__ import annotations
-
 import base64
 import re
 from collections.abc import Collection, Iterable, Iterator

@@ -4,8 +4,6 @@ A kind is complete in a namespace if the dump has all of its objects there. Only
 object is missing from the cluster.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Mapping

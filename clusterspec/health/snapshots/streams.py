@@ -1,7 +1,5 @@
 """Reads compressed streams and archives, recovering as much as possible from truncated files."""
 
-from __future__ import annotations
-
 import bz2
 import gzip
 import io

@@ -1,7 +1,5 @@
 """Detects token-like words, since logs may repeat a secret from a setting with an innocuous name."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 from itertools import pairwise

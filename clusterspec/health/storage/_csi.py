@@ -1,7 +1,5 @@
 """Links a volume that cannot be provisioned, attached or mounted to its VolumeAttachment and its CSI driver."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

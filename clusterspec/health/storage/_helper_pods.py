@@ -1,7 +1,5 @@
 """Finds the helper pods that a provisioner runs to prepare a volume. Their names end with the PVC's UID."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec.findings.finding import Finding

@@ -1,7 +1,5 @@
 """Finds the running pod that holds a volume to which a failing pod needs exclusive access."""
 
-from __future__ import annotations
-
 from collections.abc import Collection
 
 from clusterspec.findings.ref import Ref

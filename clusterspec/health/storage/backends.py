@@ -1,7 +1,5 @@
 """Links failed mounts and pending PVCs to the unavailable storage system behind them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

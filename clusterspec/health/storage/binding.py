@@ -1,7 +1,5 @@
 """Explain why a PVC binds to none of the PersistentVolumes of its class."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 

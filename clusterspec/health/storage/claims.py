@@ -1,7 +1,5 @@
 """Find Pending and Lost PVCs, and PersistentVolumes that have failed or lack node affinity."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -3,8 +3,6 @@
 A snapshot redacts the values of these settings, so this check runs before redaction and records only their names.
 """
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

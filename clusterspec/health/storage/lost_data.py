@@ -1,7 +1,5 @@
 """Find Bound PVCs that no longer have their data."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

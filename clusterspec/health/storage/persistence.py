@@ -1,7 +1,5 @@
 """Find data that should be persistent but would be lost with its pod, or was left on an old PVC."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from itertools import pairwise

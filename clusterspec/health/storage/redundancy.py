@@ -4,8 +4,6 @@ Each entry in ``redundancy.toml`` gives the status values that mean "degraded" f
 fields to append to the message (`quote`).
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from functools import cache
 from pathlib import Path

@@ -3,8 +3,6 @@
 Scrubbing removes most values, so the comparison runs before it and leaves its result in the workload's metadata.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator

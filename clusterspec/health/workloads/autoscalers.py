@@ -1,7 +1,5 @@
 """Find HorizontalPodAutoscalers that are limited by maxReplicas."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

@@ -1,7 +1,5 @@
 """Find workloads with missing or failing pods. A pod's finding is reported on its workload."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Recognize intentionally idle objects: scaled to zero, paused, or not configured."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from fnmatch import fnmatchcase

@@ -1,7 +1,5 @@
 """Find Jobs that failed or cannot start, and CronJobs that have stopped starting Jobs."""
 
-from __future__ import annotations
-
 import re
 import shlex
 from collections.abc import Iterator, Sequence

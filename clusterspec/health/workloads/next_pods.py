@@ -1,7 +1,5 @@
 """Find missing prerequisites of a workload's next pod, and pods that no controller would recreate."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Sequence
 

@@ -1,7 +1,5 @@
 """Determine which of a workload's pods use its current template."""
 
-from __future__ import annotations
-
 from clusterspec.findings.ref import Ref
 from clusterspec.health.fields import PodIndex, get_containers, get_creation_time, get_owner, get_pod_template
 from clusterspec.health.snapshot import Snapshot

@@ -3,8 +3,6 @@
 The health rules explain each case. Their grace periods do not apply, so starting workloads are included.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

@@ -1,7 +1,5 @@
 """Find rollouts that are blocked by pods on nodes that are not Ready."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 

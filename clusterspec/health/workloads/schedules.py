@@ -1,7 +1,5 @@
 """Evaluate schedules as Go's robfig/cron does: five or six cron fields, macros and intervals."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 from contextlib import suppress

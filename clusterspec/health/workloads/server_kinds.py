@@ -1,7 +1,5 @@
 """Recognize commonly shared servers, such as databases, from their clients' error messages."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
 

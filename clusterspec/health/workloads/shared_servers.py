@@ -1,7 +1,5 @@
 """Group workloads that fail with the same server error. The server is named only if evidence shows it."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

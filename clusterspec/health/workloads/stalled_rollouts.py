@@ -1,7 +1,5 @@
 """Find unfinished rollouts, paused or scaled-down workloads, and overly strict PodDisruptionBudgets."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.findings.finding import Finding

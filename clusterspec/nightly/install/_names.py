@@ -1,7 +1,5 @@
 """Derives the names of a schedule's Kubernetes objects."""
 
-from __future__ import annotations
-
 from clusterspec.nightly.install.plan import InstallPlan
 
 

@@ -1,7 +1,5 @@
 """Renders the manifests that schedule nightly runs as a CronJob, from ``deploy/kubernetes``."""
 
-from __future__ import annotations
-
 import copy
 import re
 from base64 import b64encode

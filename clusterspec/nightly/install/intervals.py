@@ -1,7 +1,5 @@
 """Converts a run interval in minutes to systemd and cron schedules."""
 
-from __future__ import annotations
-
 from clusterspec import durations
 
 _MINUTES_PER_HOUR = 60

@@ -4,8 +4,6 @@ Before the CronJob is applied, a one-off Job sends a "first heartbeat" to the co
 shows that a pod can reach the cluster and report its results.
 """
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Iterator, Mapping
 from contextlib import suppress

@@ -4,8 +4,6 @@ Before scheduling anything, the installer starts a trial run. That run tests the
 channels (such as notifications), and sends a first heartbeat to the monitoring service.
 """
 
-from __future__ import annotations
-
 import re
 import zoneinfo
 from collections.abc import Iterator

@@ -4,8 +4,6 @@ The inventory refers to local files and environment variables, which move into a
 vantage point "workstation".
 """
 
-from __future__ import annotations
-
 import dataclasses
 import os
 import re

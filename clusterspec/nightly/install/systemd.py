@@ -4,8 +4,6 @@ Before the timer is started, a trial run of the service sends a "first heartbeat
 shows that the service can reach the cluster and report its results.
 """
 
-from __future__ import annotations
-
 import os
 import pwd
 import re

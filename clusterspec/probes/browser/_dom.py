@@ -1,7 +1,5 @@
 """JavaScript helpers that traverse a page as it is rendered, following shadow roots and slots."""
 
-from __future__ import annotations
-
 SECRET_FIELDS = (
     "input[type=password], [name*=password i], [name*=token i], [name*=secret i], [id*=token i], [id*=secret i], "  # noqa: S105 - a selector
     "[autocomplete*=password], [autocomplete=one-time-code], [name*=otp i], [data-clusterspec-secret]"

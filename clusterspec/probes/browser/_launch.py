@@ -1,7 +1,5 @@
 """Chooses the Chromium program and its environment, and explains why a visible browser cannot start."""
 
-from __future__ import annotations
-
 import os
 import re
 import shutil

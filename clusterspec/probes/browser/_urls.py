@@ -1,7 +1,5 @@
 """Format a page's URL for display, keeping only the query and fragment parts that cannot be secret."""
 
-from __future__ import annotations
-
 import re
 
 _SENSITIVE_NAME = re.compile(

@@ -4,8 +4,6 @@ A failure counts if it follows an action and the page has not repeated the reque
 a dropped connection, or any error status for a request that carries typed text. This module uses no browser.
 """
 
-from __future__ import annotations
-
 import html
 import json
 import re

@@ -1,11 +1,8 @@
 """Sign in to any website through one identity provider, whose HTTPS pages alone receive the password."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import ExitStack
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from clusterspec.probes import refusals
 from clusterspec.probes.browser._content import format_excerpt
@@ -19,10 +16,7 @@ from clusterspec.probes.browser._login.request import (
 )
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Window
-from clusterspec.probes.browser.session import host_of
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.session import Visitor
+from clusterspec.probes.browser.session import Visitor, host_of
 
 __all__ = [
     "IDENTITY_PROVIDER_LABEL",

@@ -1,7 +1,5 @@
 """The possible outcomes of a browser sign-in."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 

@@ -1,7 +1,5 @@
 """Generate time-based one-time passwords (RFC 6238) that a server has not seen before."""
 
-from __future__ import annotations
-
 import time
 import warnings
 

@@ -1,9 +1,6 @@
 """Sign a configured user in to an application by OIDC, forward auth, HTTP authentication or its own form."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser._login.comparison import compare_sessions
 from clusterspec.probes.browser._login.driver import Driver
@@ -12,9 +9,7 @@ from clusterspec.probes.browser._login.observation import Observation
 from clusterspec.probes.browser._login.progress import Progress
 from clusterspec.probes.browser._login.request import PATIENCE_SECONDS, LoginRequest, Outcome
 from clusterspec.probes.browser.outcomes import Arrived
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.screens import Window
+from clusterspec.probes.browser.screens import Window
 
 __all__ = ["LoginRequest", "sign_in"]
 

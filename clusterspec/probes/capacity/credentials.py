@@ -1,7 +1,5 @@
 """Expiry dates of the certificates, kubeconfigs, JWTs and Vault tokens in Secrets and ConfigMaps."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode, urlsafe_b64decode
 from collections.abc import Collection, Iterator

@@ -1,7 +1,5 @@
 """Resource usage levels, and forecasts from earlier runs of when each resource will be full."""
 
-from __future__ import annotations
-
 import statistics
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

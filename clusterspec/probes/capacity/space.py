@@ -4,8 +4,6 @@ Most figures come from the kubelet's stats summary. The summary omits hostPath v
 node: both the file system's usage and the directory size against the volume's capacity.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 

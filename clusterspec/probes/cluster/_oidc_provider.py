@@ -4,8 +4,6 @@ Many providers accept a refresh token only once. A client must therefore store t
 kubeconfig, or the user is signed out. kubectl does that, and also verifies the provider's certificate.
 """
 
-from __future__ import annotations
-
 import fcntl
 import os
 import shutil

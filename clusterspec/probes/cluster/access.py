@@ -4,21 +4,15 @@
 and admission, and changes nothing.
 """
 
-from __future__ import annotations
-
 from base64 import b64decode
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec.jsonobjects import get_mapping, parse_json_object
-from clusterspec.probes.cluster.kubeapi import format_api_error
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.probes.cluster.kubeapi import Api
 
 _OK = range(200, 300)
 _DENIALS = (401, 403)

@@ -1,7 +1,5 @@
 """Discover the resource kinds that an API server can list."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import suppress
 from datetime import UTC, datetime

@@ -1,22 +1,16 @@
 """Check whether a Kubernetes API server is ready, and whether it accepts writes."""
 
-from __future__ import annotations
-
 import time
 import uuid
 from dataclasses import dataclass, field
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from clusterspec._json_limits import load_json
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated
+from clusterspec.probes.vantage import Vantage
 from clusterspec.text import take_start
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
 
 _OK = 200
 _READY_BODY = "ok"

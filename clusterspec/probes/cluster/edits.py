@@ -4,22 +4,14 @@ The source is `metadata.managedFields`, where the API server records which field
 that changes nothing does not update that time. Only metadata is requested, so Secret data is never read.
 """
 
-from __future__ import annotations
+from collections.abc import Mapping
 
-from typing import TYPE_CHECKING
-
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.cluster.kubeapi import PAGE_SIZE
+from clusterspec.probes.cluster.kubeapi import PAGE_SIZE, Api
+from clusterspec.probes.cluster.objects import Kind
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.jsonobjects import JsonObject
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.cluster.objects import Kind
 
 _CONTROLLER_CREATED_KINDS = frozenset(
     {"CertificateSigningRequest", "CiliumIdentity", "IPAddress", "PersistentVolume", "VolumeAttachment"}

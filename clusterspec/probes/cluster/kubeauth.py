@@ -4,8 +4,6 @@ The official Python client is not used for this. It runs an exec credential plug
 timeout, continues anonymously if the plugin fails, reads `tokenFile` only once, and ignores impersonation.
 """
 
-from __future__ import annotations
-
 import atexit
 import contextlib
 import json
@@ -20,7 +18,7 @@ from base64 import b64decode
 from dataclasses import dataclass, field
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import quote
 
 import kubernetes.client
@@ -30,10 +28,8 @@ from clusterspec import userfiles
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes import memory, sent
 from clusterspec.probes.cluster import _oidc_provider
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.text import encode_base64, take_end
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 
 PLUGIN_TIMEOUT_SECONDS = 120.0
 """The timeout for a credential plugin, long enough to sign in with a browser."""

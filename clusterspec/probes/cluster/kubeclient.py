@@ -1,13 +1,11 @@
 """Configure the official Kubernetes client with a kubeconfig's server, proxy and impersonation."""
 
-from __future__ import annotations
-
 import functools
 import os
 import ssl
 import sys
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 from urllib.parse import SplitResult, unquote, urlsplit
 
 import kubernetes.client
@@ -17,17 +15,14 @@ from clusterspec import paths
 from clusterspec.kube.ports import API_PORT
 from clusterspec.probes import contacts, memory, sent
 from clusterspec.probes.cluster import kubeauth, labs
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network import proxy_variables
 from clusterspec.probes.network.pools import ConnectionReuse, dial_from
 from clusterspec.probes.network.socks import Proxied
 from clusterspec.probes.network.verification import disable_strict_x509
-from clusterspec.probes.vantage import Limited, LocalVantage
+from clusterspec.probes.vantage import Limited, LocalVantage, Vantage
 from clusterspec.probes.web._bodies import limit_responses
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeconfig import Kubeconfig
-    from clusterspec.probes.vantage import Vantage
 
 # The client's types differ from those of its stubs.
 _client: Any = kubernetes.client

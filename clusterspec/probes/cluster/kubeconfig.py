@@ -6,25 +6,21 @@ wins, and a relative path is resolved against the file that contains it. The off
 `current-context` instead.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os
 import re
 import threading
 from base64 import b64encode
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from clusterspec.jsonobjects import JsonObject, get_list, mapping_or_empty
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import kubefiles
 from clusterspec.probes.cluster.kubefiles import Unusable
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Sequence
 
 _IMPERSONATION_KEYS = ("as", "as-uid", "as-groups", "as-user-extra")
 _ORIGIN_EXTENSION = "clusterspec"

@@ -1,18 +1,14 @@
 """Parse a kubeconfig file. Errors never quote the file, because it contains credentials."""
 
-from __future__ import annotations
-
 import os
-from typing import TYPE_CHECKING, Any, cast
+from collections.abc import Iterable
+from pathlib import Path
+from typing import Any, cast
 
 import yaml
 
 from clusterspec import userfiles
 from clusterspec.jsonobjects import JsonObject, get_mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
 
 MAX_FILE_BYTES = 16 * 2**20
 """The maximum file size in bytes."""

@@ -5,8 +5,6 @@ cached unredacted and only in memory. Requests for Secrets bypass the cache, so 
 requested.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import threading

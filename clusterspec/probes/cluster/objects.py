@@ -4,21 +4,17 @@ Volatile data is excluded: status, leases, events, endpoints, the Jobs of CronJo
 objects such as metrics. Secrets are read, and only their digests are kept.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, NamedTuple
+from typing import Any, NamedTuple
 
 from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.probes.cluster.kubeapi import Api, JsonObject
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.workloads import rollouts
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api, JsonObject
 
 _VOLATILE_RESOURCES = frozenset(
     {"events", "leases", "endpoints", "endpointslices", "componentstatuses", "bindings"}

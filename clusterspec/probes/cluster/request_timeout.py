@@ -1,7 +1,5 @@
 """The time limits of Kubernetes API requests, and the user's `--request-timeout`."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

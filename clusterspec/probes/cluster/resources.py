@@ -1,20 +1,15 @@
 """Read the conditions of any Kubernetes object, including custom resources."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping
 from clusterspec.kube.objects import qualify_kind
 from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeobjects import Condition
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 
 @dataclass(frozen=True, slots=True)

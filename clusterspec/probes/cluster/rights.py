@@ -4,14 +4,9 @@
 them per scenario, so that roles can be derived from the actual requests.
 """
 
-from __future__ import annotations
-
+from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qs
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
 
 APPLY_CONTENT_TYPE = "application/apply-patch+yaml"
 """The content type of a server-side apply."""

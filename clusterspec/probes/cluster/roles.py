@@ -1,7 +1,5 @@
 """Formats the rules of Roles and ClusterRoles as text."""
 
-from __future__ import annotations
-
 from clusterspec.jsonobjects import JsonObject
 
 

@@ -3,23 +3,19 @@
 Scenarios use this when they need fresh data, or fields that are redacted in the snapshot of the `health` package.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Mapping
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from clusterspec.jsonobjects import JsonObject
 from clusterspec.kube.fields import is_ours
 from clusterspec.kube.objects import ALL_NAMESPACES, Objects
 from clusterspec.probes.cluster import objects, rights
 from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 _RBAC = "/apis/rbac.authorization.k8s.io/v1"
 _ADMISSION = "/apis/admissionregistration.k8s.io/v1"

@@ -1,26 +1,20 @@
 """The status of Flux sources, Kustomizations, HelmReleases and Alerts."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Sequence
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import flux
 from clusterspec.kube.flux import FLUX_GROUP
 from clusterspec.kube.gitops import Revision
 from clusterspec.probes.cluster import kubestate, objects
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, format_api_error
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api, format_api_error
 from clusterspec.probes.gitops.flux_troubles import classify_failure
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from clusterspec.probes.cluster.kubeapi import Api
 
 SOURCE_PLURALS = ("gitrepositories", "ocirepositories", "helmrepositories", "helmcharts", "buckets")
 _ARTIFACT_URL = re.compile(r"http://([^./:]+)\.([^./:]+)\.svc[^/:]*(:\d+)?(/.+)")

@@ -1,22 +1,15 @@
 """Check that the commits that Flux applied are still on their branches. Flux accepts a force push silently."""
 
-from __future__ import annotations
-
+from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.kube.flux import Kustomization
 from clusterspec.kube.gitops import BRANCH_REF_PREFIX, Revision
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.gitops import flux, git
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Collection
-
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 
 @dataclass(frozen=True, slots=True, order=True)

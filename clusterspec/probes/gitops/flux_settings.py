@@ -1,14 +1,8 @@
 """Read the Flux settings that a scenario needs to create a test GitRepository that works like the platform's own."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import flux
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 _AUTHENTICATION_FIELDS = ("secretRef", "proxySecretRef", "provider", "serviceAccountName")
 _NO_CROSS_NAMESPACE_FLAGS = frozenset({"--no-cross-namespace-refs", "--no-cross-namespace-refs=true"})

@@ -1,7 +1,5 @@
 """Classify Flux reconciliation failures, whose conditions have generic reasons and long messages."""
 
-from __future__ import annotations
-
 import re
 
 UNREACHABLE = "the server does not answer"

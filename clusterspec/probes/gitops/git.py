@@ -3,13 +3,11 @@
 Private keys and tokens are passed to `git` as files, never on its command line.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 import tempfile
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from cryptography.hazmat.primitives import serialization
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
@@ -17,12 +15,7 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from clusterspec.probes import memory, refusals
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import authorities
-from clusterspec.probes.vantage import Completed
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Completed, Vantage
 
 _COMMIT = re.compile(r"([0-9a-f]{40,64})\trefs/heads/(.+)")
 _HASHES = re.compile(r"([0-9a-f]{40,64}\n)+")

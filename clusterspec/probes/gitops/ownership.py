@@ -4,28 +4,20 @@ Only metadata is read, including for Secrets. Objects created by controllers or 
 Git. They are recognised by their managedFields, which list no interactive tool.
 """
 
-from __future__ import annotations
-
 import re
+from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
-from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import flux
 from clusterspec.kube._field_managers import INTERACTIVE_TOOLS
 from clusterspec.probes.cluster import objects
-from clusterspec.probes.gitops.flux import object_key
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.objects import Kind
+from clusterspec.probes.gitops.flux import Kustomization, object_key
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
-
-if TYPE_CHECKING:
-    from collections.abc import Collection, Iterator, Mapping, Sequence
-
-    from clusterspec.jsonobjects import JsonObject
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.cluster.objects import Kind
-    from clusterspec.probes.gitops.flux import Kustomization
 
 _CLUSTERSPEC_NAME = re.compile(r"clusterspec(-.+)?")
 """Names of objects that users apply for clusterspec: roles, nightly Jobs and the probe namespace."""

@@ -1,7 +1,5 @@
 """Resolve a hostname the way a program at a vantage point would."""
 
-from __future__ import annotations
-
 from ipaddress import ip_address
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Normalize the data of DNS records, so that equal records have equal text."""
 
-from __future__ import annotations
-
 import dns.exception
 import dns.name
 import dns.rdata

@@ -1,20 +1,14 @@
 """The resolvers of a node's own programs: the container runtime, the kubelet, and pods with dnsPolicy Default."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
 from ipaddress import IPv4Address, IPv4Network
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 _NODE_RESOLV_CONF = "/proc/1/root/etc/resolv.conf"
 """The root of PID 1 is the node's file system."""

@@ -1,12 +1,9 @@
 """Resolve hostnames with a pod's resolv.conf search list, and detect wildcard records that hijack lookups."""
 
-from __future__ import annotations
-
 import re
 import secrets
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -14,10 +11,8 @@ from clusterspec.findings.rule import Rule
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
 from clusterspec.text import parse_ip_address
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
 
 WILDCARD_IN_ZONE = Rule(
     "WildcardAnswers",

@@ -3,8 +3,6 @@
 Serials wrap around (RFC 1982). In the result classes, `primary` and `secondary` are the serials of the two servers.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 import dns.serial

@@ -1,19 +1,14 @@
 """The records of a zone: parsed, searched and compared."""
 
-from __future__ import annotations
-
+from collections.abc import Iterable
 from dataclasses import dataclass
 from ipaddress import ip_address, ip_network
-from typing import TYPE_CHECKING
 
 import dns.exception
 import dns.name
 import dns.rdata
 
 from clusterspec.probes.nameservers.transfer import Record
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
 
 _MAX_LISTED = 20
 """The maximum number of missing, extra or different records to list."""

@@ -4,11 +4,9 @@ An agent "translates" a Service if its map has the Service's address and port. E
 an API request fails. Commands in an agent time out after 60 s.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec._json_limits import load_json
 from clusterspec.findings.finding import Finding
@@ -17,13 +15,11 @@ from clusterspec.findings.rule import Rule
 from clusterspec.findings.rules import NOT_FOUND
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
+from clusterspec.probes.vantage import Vantage
 from clusterspec.redaction._excerpts import redact_and_truncate
-
-if TYPE_CHECKING:
-    from clusterspec.probes.kubernetes import Api, Pod
-    from clusterspec.probes.vantage import Vantage
 
 NO_AGENT = Rule(
     "NoAgent",

@@ -4,23 +4,18 @@ Each node has one responder in the host network and one in the pod network. The 
 minutes, so this probe queries them directly.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network.cilium import CILIUM_API_PATH
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
-
-if TYPE_CHECKING:
-    from clusterspec.probes.kubernetes import Api
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 NO_HEALTH_ENDPOINT = Rule(
     "NoHealthEndpoint",

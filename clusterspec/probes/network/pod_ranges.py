@@ -1,15 +1,9 @@
 """The ranges from which the pods of each node get their addresses."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import rights
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.cluster.kubeapi import Api
 
 _GROUP = "/apis/cilium.io"
 _CILIUM = f"{_GROUP}/v2/ciliumnodes"

@@ -4,8 +4,6 @@ Python's libraries differ: they prefer the lower-case variables, send loopback t
 ".example.org" match example.org itself.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from ipaddress import IPv4Address, IPv6Address, ip_network

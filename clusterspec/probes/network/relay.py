@@ -7,8 +7,6 @@ directly to that end, whereas a thread copies ssh's output. Markers on standard 
 program there, such as `ssh HOST` or `kubectl exec POD --`. The peer is the server to connect to.
 """
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import os
@@ -19,14 +17,11 @@ import socket
 import subprocess
 import threading
 import time
+from collections.abc import Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.probes import memory
 from clusterspec.probes.outcomes import CannotObserve, CannotResolve
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
 
 # nc does not report that it is connected. So it connects twice: first to test the connection (BusyBox's nc has no -z,
 # but runs a program after it has connected), then for the data.

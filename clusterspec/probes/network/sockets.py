@@ -1,7 +1,5 @@
 """Read the listening sockets of Service backends from their nodes' kernels, unaffected by network policies."""
 
-from __future__ import annotations
-
 import struct
 from collections import defaultdict
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -4,11 +4,8 @@ There is one test pod on each node. The `pods` arguments map each node name to a
 that node's test pod. The "next node" is the next in alphabetical order, wrapping around.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
@@ -18,9 +15,7 @@ from clusterspec.probes.nameservers.search_list import Lookup
 from clusterspec.probes.network.greeting import TEST_POD_PORT
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.vantage import Vantage
 
 POD_UNREACHABLE = Rule(
     "PodUnreachable",

@@ -1,7 +1,5 @@
 """Verify certificates as the clients of a cluster do, with every version of Python."""
 
-from __future__ import annotations
-
 import ssl
 
 

@@ -5,15 +5,14 @@ shares its node's network and PID namespaces: PID 1 is the node's init process, 
 system. All testinfra modules work on these hosts.
 """
 
-from __future__ import annotations
-
 import re
 import time
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from ipaddress import IPv4Interface, ip_interface
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from pathlib import Path
+from typing import Any, Literal, NamedTuple
 
 from testinfra.backend.base import BaseBackend, CommandResult  # pyright: ignore[reportMissingTypeStubs]
 from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
@@ -21,17 +20,12 @@ from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import _framing
 from clusterspec.probes.cluster import rights
-from clusterspec.probes.cluster.kubeapi import format_api_error
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.nodes import s6, talos
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.vantage import Vantage
 from clusterspec.text import take_start
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
 
 __all__ = [
     "ClockOffset",

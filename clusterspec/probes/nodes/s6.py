@@ -1,16 +1,10 @@
 """The services that s6 supervises on a node: a script, and a parser of its output."""
 
-from __future__ import annotations
-
 import re
 import shlex
-from datetime import timedelta
-from typing import TYPE_CHECKING
+from datetime import datetime, timedelta
 
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
-
-if TYPE_CHECKING:
-    from datetime import datetime
 
 # Three lines per service: its name, its state (or the error of s6-svstat), and how often it has exited.
 _ON_NODE = """\

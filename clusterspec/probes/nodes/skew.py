@@ -1,7 +1,5 @@
 """Kubernetes' version skew policy, between the API server and a kubelet."""
 
-from __future__ import annotations
-
 import re
 
 _OLDER_MINORS = 3

@@ -1,7 +1,5 @@
 """A common representation of the system services on a node, independent of the init system (s6 or Talos)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
 from enum import StrEnum

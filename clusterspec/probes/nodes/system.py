@@ -4,8 +4,6 @@ An unreachable node never looks like a missing file or service: every method rai
 never quote standard output, because a file may contain a key.
 """
 
-from __future__ import annotations
-
 import re
 from abc import ABC, abstractmethod
 from dataclasses import dataclass

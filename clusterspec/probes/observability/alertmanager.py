@@ -3,8 +3,6 @@
 In every function, `server` is an HTTP client for Alertmanager and `prometheus` is one for Prometheus.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
 from clusterspec.findings.finding import Finding

@@ -3,8 +3,6 @@
 The temporary namespaces of scenarios are ignored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator
 

@@ -6,8 +6,6 @@ Nothing is sent.
 The `metrics` parameter is an HTTP client for Prometheus, and the `alerts` parameter is one for Alertmanager.
 """
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass

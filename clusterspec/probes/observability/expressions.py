@@ -1,7 +1,5 @@
 """Evaluate PromQL expressions that users write, which may be invalid or of any result type."""
 
-from __future__ import annotations
-
 from typing import NamedTuple
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object

@@ -3,8 +3,6 @@
 `history` defines flows and readings. The temporary namespaces of scenarios are ignored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator
 from functools import partial
 

@@ -3,8 +3,6 @@
 The code follows Grafana's HTTP API documentation; the lab has no Grafana.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass

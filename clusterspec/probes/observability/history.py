@@ -4,8 +4,6 @@ A flow is one named volume over time, such as the log lines per second of one na
 all flows at one time. The store is Prometheus or the log database.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from typing import TypeAlias

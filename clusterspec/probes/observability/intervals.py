@@ -1,7 +1,5 @@
 """Expand Alertmanager's time intervals into minutes of the coming week."""
 
-from __future__ import annotations
-
 import calendar
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Query Loki or VictoriaLogs for log lines by labels, text and time window."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter

@@ -3,8 +3,6 @@
 `metrics` is an HTTP client for Prometheus. `alerts` is the Alertmanager object that findings are reported for.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 

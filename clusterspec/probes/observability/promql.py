@@ -1,7 +1,5 @@
 """Extract the selectors of a PromQL expression, and disable its thresholds."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

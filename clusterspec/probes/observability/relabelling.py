@@ -1,7 +1,5 @@
 """Apply Prometheus relabelling rules to the labels of an alert or a sample."""
 
-from __future__ import annotations
-
 import hashlib
 import re
 from collections.abc import Iterable, Mapping

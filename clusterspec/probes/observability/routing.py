@@ -3,8 +3,6 @@
 `configuration` is always the parsed configuration that Alertmanager's API returns.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass

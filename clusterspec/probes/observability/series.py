@@ -3,8 +3,6 @@
 A scrape target can be up while its series are dropped or missing. `nodes` arguments map node names to addresses.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections import Counter, defaultdict

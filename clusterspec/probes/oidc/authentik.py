@@ -6,10 +6,9 @@ the state of a flow is in the session cookies.
 This module implements the `signin.Pages` protocol.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 from urllib.parse import quote, urljoin, urlsplit
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
@@ -25,9 +24,6 @@ from clusterspec.probes.oidc.signin import (
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web._csrf import is_csrf_message
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _FLOW_PATH = re.compile(r"/if/flow/(?P<slug>[^/]+)/")
 _MAX_STAGES = 12

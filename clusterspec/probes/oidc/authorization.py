@@ -5,11 +5,9 @@ The provider's pages are unknown, so only the status, OAuth's `error` parameter 
 A foreign redirect URI points to a host that does not belong to the client, so the provider must reject it.
 """
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlsplit
 
 from clusterspec.findings.finding import Finding
@@ -17,17 +15,17 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc import codes, offers, pages
-from clusterspec.probes.oidc.entrances import BROWSER_HEADERS, MAX_REDIRECTS, get_redirect_target, is_outage
-from clusterspec.probes.oidc.relying_party import parse_authorization_request
+from clusterspec.probes.oidc.entrances import (
+    BROWSER_HEADERS,
+    MAX_REDIRECTS,
+    Stranger,
+    get_redirect_target,
+    is_outage,
+)
+from clusterspec.probes.oidc.relying_party import Start, parse_authorization_request
 from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import redirects
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.probes.oidc.entrances import Stranger
-    from clusterspec.probes.oidc.relying_party import Start
 
 REDIRECT_URI_OPEN = Rule(
     "RedirectUriOpen",

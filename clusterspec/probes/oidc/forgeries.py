@@ -4,8 +4,6 @@ A forgery opens a page only if the same request without it does not get that pag
 website's own host.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import time
@@ -13,14 +11,11 @@ from base64 import urlsafe_b64encode
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.oidc import entrances, offers
+from clusterspec.probes.oidc.entrances import Entrance, Stranger
 from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
-
-if TYPE_CHECKING:
-    from clusterspec.probes.oidc.entrances import Entrance, Stranger
 
 Cookies = Iterable[tuple[str, str]]
 """Names and values."""

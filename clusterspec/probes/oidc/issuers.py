@@ -1,12 +1,10 @@
 """Find an OIDC provider's discovery document from a website's login, and check the document and its signing keys."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import quote, urlsplit
 
 from joserfc import jwk
@@ -18,14 +16,11 @@ from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_list
 from clusterspec.probes.oidc import discovery, keys, offers
 from clusterspec.probes.oidc.discovery import Discovery
-from clusterspec.probes.oidc.entrances import is_cluster_internal
+from clusterspec.probes.oidc.entrances import Entrance, Stranger, is_cluster_internal
 from clusterspec.probes.oidc.keys import Keys
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from clusterspec.probes.oidc.entrances import Entrance, Stranger
 
 DISCOVERY_NOT_SERVED = Rule(
     "DiscoveryNotServed",

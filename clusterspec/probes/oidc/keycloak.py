@@ -3,9 +3,7 @@
 This module implements the `signin.Pages` protocol.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 
 from clusterspec.probes.oidc.pages import extract_text, find_form
 from clusterspec.probes.oidc.relying_party import UNAUTHORIZED, match_reason
@@ -19,9 +17,6 @@ from clusterspec.probes.oidc.signin import (
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web._csrf import is_csrf_message
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
 
 _FORM = "kc-form-login"
 _MESSAGE_ELEMENTS = (

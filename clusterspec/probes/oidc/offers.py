@@ -1,7 +1,5 @@
 """Find the login links and buttons in an HTML page."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import dataclass, field

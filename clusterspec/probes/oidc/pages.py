@@ -1,7 +1,5 @@
 """Extract elements, forms and text from an HTML page."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from html.parser import HTMLParser

@@ -1,16 +1,11 @@
 """The results of a login at an identity provider, and the interface to its login pages."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 from urllib.parse import parse_qs, urlencode, urlsplit, urlunsplit
 
-from clusterspec.probes.oidc.walk import Page, strip_query
-
-if TYPE_CHECKING:
-    from clusterspec.probes.oidc.walk import LoginSession
-    from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.oidc.walk import LoginSession, Page, strip_query
+from clusterspec.probes.outcomes import NetworkFailure
 
 REASON_CREDENTIALS, REASON_DISABLED, REASON_FORBIDDEN, REASON_REDIRECT_URI = (
     "credentials",

@@ -1,7 +1,5 @@
 """The trusted CAs. All HTTP, TLS, browser and subprocess clients get them from `trusted_ca_file`."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import re

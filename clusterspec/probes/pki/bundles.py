@@ -1,7 +1,5 @@
 """Merge a CA bundle with the system's CAs."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Generator
 from pathlib import Path

@@ -1,26 +1,19 @@
 """Read cert-manager's resources (API v1) and the certificates that it stores in Secrets."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._status import parse_timestamp, read_readiness
 from clusterspec.kube.fields import namespace_and_name
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Certificate
 from clusterspec.probes.secret_stores import secrets
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from clusterspec.probes.cluster.kubeapi import Api
 
 _GROUP = "/apis/cert-manager.io/v1"
 _ACME = "/apis/acme.cert-manager.io/v1"

@@ -3,8 +3,6 @@
 The certificate renewal check uses both to predict whether the CA would issue the next certificate.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterable
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The "next pod" is the pod that a workload would create from its current template
 Running pods can hide that admission control would now reject such a pod.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import cache, partial

@@ -6,8 +6,6 @@ fingerprint from an earlier run, or else inspects the container's process throug
 compared in memory and never appear in findings.
 """
 
-from __future__ import annotations
-
 import hashlib
 import re
 from base64 import b64decode

@@ -5,8 +5,6 @@ connections. The check runs the server's own client against the pod IP, since lo
 the password on stdin.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace

@@ -4,8 +4,6 @@ The manifest is requested from the registry itself (HEAD, which Docker Hub does 
 workload's pull secrets. Mirrors are not queried, because they are caches.
 """
 
-from __future__ import annotations
-
 import re
 from base64 import b64encode
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence

@@ -4,8 +4,6 @@ An issuer stays Ready long after one of these prerequisites breaks. The checks o
 zone.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 from base64 import b64decode

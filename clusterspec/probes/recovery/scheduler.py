@@ -4,8 +4,6 @@ Pods are placed one after the other on the emptiest node that accepts them. Pree
 PriorityClass is assumed to get its resources.
 """
 
-from __future__ import annotations
-
 import bisect
 from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence

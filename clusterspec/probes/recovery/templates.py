@@ -1,7 +1,5 @@
 """Workload pod templates and their references to Secrets and ConfigMaps."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal

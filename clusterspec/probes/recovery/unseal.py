@@ -5,8 +5,6 @@ A Raft snapshot archive contains its checksum file twice: in plaintext, and encr
 the snapshot is encrypted too, and is discarded while streaming.
 """
 
-from __future__ import annotations
-
 import itertools
 import re
 import tarfile

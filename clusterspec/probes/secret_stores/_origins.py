@@ -1,7 +1,5 @@
 """Finds the runtime Secrets whose values no ExternalSecret provides."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Recognise secrets in text by their format."""
 
-from __future__ import annotations
-
 import re
 
 NON_SECRET_VALUE = re.compile(

@@ -4,17 +4,16 @@ Every text of every object, except the data of Secrets, is searched for the valu
 base64. Values that are public by their key or content (names, addresses, certificates) or too short are skipped.
 """
 
-from __future__ import annotations
-
 import base64
 import binascii
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, walk_strings
 from clusterspec.probes.cluster import objects
+from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.forms import (
     NON_SECRET_VALUE,
@@ -22,9 +21,6 @@ from clusterspec.probes.secret_stores.forms import (
     find_captures,
     holds_secret,
 )
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 MIN_SECRET_LENGTH = 12
 """The minimum length of a value to search for, in characters. Shorter values may be ordinary words."""

@@ -1,7 +1,5 @@
 """Read a credential from the output of a command, such as `secret-tool lookup`, `pass show` or `sops decrypt`."""
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Sequence
 from pathlib import Path

@@ -1,17 +1,11 @@
 """The seal status of a Vault server, requested through the Kubernetes API."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import parse_json_object
-from clusterspec.probes.cluster.kubeapi import format_api_error
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores.vault import PORT, VaultRefused
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 
 @dataclass(frozen=True, slots=True)

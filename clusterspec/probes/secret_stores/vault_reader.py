@@ -3,8 +3,6 @@
 Reuse matters because each new connection that is tunnelled through a pod starts a process.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator, Mapping
 from contextlib import contextmanager
 from http import HTTPStatus

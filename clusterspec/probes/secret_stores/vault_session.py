@@ -1,7 +1,5 @@
 """An hvac client for users' own steps, whose KV version 2 values are redacted from reports."""
 
-from __future__ import annotations
-
 import hvac
 import requests
 

@@ -6,8 +6,6 @@ then. A record maps field names to comma-separated values. An Ingress with a log
 any other route may take over). A source IP allowlist is recorded in the same way.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterspec.findings.finding import Finding

@@ -3,8 +3,6 @@
 Each reader returns flattened settings by object name, and raises CannotObserve if it cannot read them.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 
 from clusterspec.jsonobjects import JsonObject, get_list

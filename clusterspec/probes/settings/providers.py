@@ -4,8 +4,6 @@ The settings are used for drift detection, so fields that change on their own, s
 omitted.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime
 from typing import Any

@@ -3,8 +3,6 @@
 The temporary objects of scenarios are ignored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, cast

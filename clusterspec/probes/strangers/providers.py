@@ -1,7 +1,5 @@
 """Check identity providers for open registration, open setup and default passwords. May raise CannotObserve."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from http import HTTPStatus
 from urllib.parse import quote, urlencode

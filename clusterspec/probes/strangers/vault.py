@@ -1,7 +1,5 @@
 """Find Vault roles that anyone can log in to, and excessive permissions in the default policy."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

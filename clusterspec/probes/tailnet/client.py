@@ -1,7 +1,5 @@
 """Query and configure a machine's Tailscale client through its CLI. Each command times out after 40 s."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Each request times out after 10 s. A node's JSON contains its pre-auth key, so r
 quoted in errors.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterable
 from dataclasses import dataclass, field

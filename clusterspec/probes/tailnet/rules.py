@@ -1,7 +1,5 @@
 """Evaluate tailnet observations and report findings. This module makes no network requests."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta

@@ -1,7 +1,5 @@
 """Collect observations of the tailnet, which `rules` turns into findings."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime

@@ -1,7 +1,5 @@
 """Check in the kernel's mount table that PVCs are really mounted in their containers. Read-only."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections import defaultdict

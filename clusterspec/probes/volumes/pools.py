@@ -1,7 +1,5 @@
 """Usage of LVM thin pools and Longhorn disks. A volume can report free space even when its pool is full."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

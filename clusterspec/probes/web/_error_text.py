@@ -1,7 +1,5 @@
 """Extract the human-readable message from the body of an error response."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any, cast

@@ -11,8 +11,6 @@ A positive check only uses `simplify_typography` and the one decoding that its f
 is bounded, each takes linear time, and they are generated one at a time.
 """
 
-from __future__ import annotations
-
 import html
 import io
 import re

@@ -1,7 +1,5 @@
 """Read an application's name from the title of its page."""
 
-from __future__ import annotations
-
 import html
 import re
 

@@ -4,8 +4,6 @@ A password field or a path named /login is not enough evidence, because unprotec
 "sparse" if it has little text and no application UI, and "bare" if it also has no content text at all.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from http import HTTPStatus

@@ -4,8 +4,6 @@ The "margin" of a page is everything outside its main content: navigation bars, 
 and hidden elements. A login box in the margin does not mean that the content is protected.
 """
 
-from __future__ import annotations
-
 import re
 from collections import Counter
 from functools import lru_cache

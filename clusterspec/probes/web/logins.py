@@ -3,8 +3,6 @@
 Together with `refusals`, this prevents account lockouts: a rejected credential is not sent again in the same run.
 """
 
-from __future__ import annotations
-
 import io
 import json
 import re

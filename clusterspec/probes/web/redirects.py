@@ -4,8 +4,6 @@ The caller supplies the function that sends each request, with its own cookies, 
 follow.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from typing import Protocol

@@ -1,18 +1,12 @@
 """List the Ingresses, routes and related objects through which a cluster publishes hosts."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import rights
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, is_forbidden
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 PLURALS: Mapping[str, Mapping[str, str]] = {
     "networking.k8s.io": {"Ingress": "ingresses", "IngressClass": "ingressclasses"},

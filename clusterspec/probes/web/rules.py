@@ -1,7 +1,5 @@
 """HTTP rules that several modules share."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 UNANSWERED = Rule(

@@ -1,7 +1,5 @@
 """Unavailable workloads, in the form stored in a run record. The `health` package detects them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal

@@ -1,18 +1,12 @@
 """Find a product's pods by their image name, with their devices and volumes."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._pods import is_pod_ready, list_pvc_names
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
 
 IMAGES = {
     "ActivityWatch": r"activitywatch|aw-server(-rust)?",

@@ -1,22 +1,15 @@
 """Blockers of rollouts, drains and requests: stuck workloads, rejected pods, strict PDBs and dead APIs."""
 
-from __future__ import annotations
-
 import re
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.fields import namespace_and_name
 from clusterspec.kube.rollouts import RolloutStatus
-from clusterspec.probes.cluster.kubeapi import format_api_error
+from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from clusterspec.probes.cluster.kubeapi import Api
 
 _KINDS = {"Deployment": "deployments", "DaemonSet": "daemonsets", "StatefulSet": "statefulsets"}
 _ACCEPTED = range(200, 300)

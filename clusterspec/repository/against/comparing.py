@@ -3,8 +3,6 @@
 This implements ``clusterspec decisions --against``.
 """
 
-from __future__ import annotations
-
 from collections import Counter
 from dataclasses import replace
 from pathlib import Path

@@ -3,8 +3,6 @@
 This rule of ``clusterspec decisions --against`` compares two commits.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.against import owners, pruning

@@ -4,8 +4,6 @@ This rule of ``clusterspec decisions --against`` compares each object in two com
 skipped.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any

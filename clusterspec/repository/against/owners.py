@@ -4,8 +4,6 @@ The owner is the resource that applies the object, and that may delete it when i
 ``clusterspec decisions --against`` compares the owners before and after a change.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace

@@ -3,8 +3,6 @@
 An object is deleted either because its owner prunes it, or because the owner is deleted and the deletion cascades.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.kube.flux import find_exemption

@@ -1,7 +1,5 @@
 """Export an earlier commit to a separate folder, without touching the checkout or running filters or hooks."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 from dataclasses import dataclass

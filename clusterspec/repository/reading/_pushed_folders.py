@@ -1,7 +1,5 @@
 """Find the folders of the checkout from which scripts and workflows build OCI artifacts."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

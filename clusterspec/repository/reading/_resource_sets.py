@@ -3,8 +3,6 @@
 Their templates are Go templates with the Sprig functions, like Helm's, so Helm evaluates them.
 """
 
-from __future__ import annotations
-
 import itertools
 import json
 import math

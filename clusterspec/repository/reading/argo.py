@@ -1,7 +1,5 @@
 """Read the sources of Argo CD Applications, including the Applications that an ApplicationSet generates."""
 
-from __future__ import annotations
-
 import fnmatch
 import re
 from collections.abc import Iterable, Iterator, Mapping

@@ -4,8 +4,6 @@ Some Argo CD generators, such as those that query a cluster, cannot be evaluated
 parameter sets contain the marker key ``PARTIAL_MARKER``, which means that further, unknown parameters may exist.
 """
 
-from __future__ import annotations
-
 import fnmatch
 from collections.abc import Iterable, Iterator
 from typing import Any

@@ -3,8 +3,6 @@
 An action is one ``{{ … }}`` expression. An unsupported action, or one with an unknown parameter, is left as written.
 """
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Callable, Iterator, Mapping

@@ -6,8 +6,6 @@ recreated in a staging folder. Every failure is recorded as an ``UnreadFile``. I
 another repository, and "undelivered" (also a ``MissingSourcePath``) if the artifact certainly lacks a required path.
 """
 
-from __future__ import annotations
-
 import hashlib
 from collections.abc import Mapping
 from concurrent.futures import Future

@@ -1,7 +1,5 @@
 """Read local Helm charts, and the releases that Flux, Kustomize and chart dependencies declare."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from functools import partial

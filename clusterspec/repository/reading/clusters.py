@@ -5,8 +5,6 @@ Kustomizations in its output are rendered in turn. A variable is "hidden" if it 
 binary.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field, replace

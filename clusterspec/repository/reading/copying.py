@@ -3,8 +3,6 @@
 Source: fluxcd/source-watcher, internal/builder/builder.go and docs/spec/v1beta1/artifactgenerators.md, 825fa15.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable, Iterator, Sequence
 from fnmatch import fnmatchcase

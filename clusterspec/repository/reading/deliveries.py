@@ -9,8 +9,6 @@ The behaviour follows fluxcd/source-controller (internal/controller/gitrepositor
 checkouts follow Index.SkipUnless of go-git 5.19.1, which compares name prefixes.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from functools import cached_property

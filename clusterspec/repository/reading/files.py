@@ -1,7 +1,5 @@
 """List the files of a repository, and read their content within size limits."""
 
-from __future__ import annotations
-
 import codecs
 import os
 import stat

@@ -1,7 +1,5 @@
 """Typed models of Flux Kustomizations and of the clusters that apply them."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
 from functools import cached_property

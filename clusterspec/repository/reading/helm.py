@@ -1,7 +1,5 @@
 """Models of local Helm charts and of releases. Remote charts are never fetched."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from typing import Any

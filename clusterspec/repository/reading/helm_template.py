@@ -4,8 +4,6 @@ Each chart is first "staged": copied to a temporary folder without those depende
 recorded as an ``UnreadFile``.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shutil

@@ -1,7 +1,5 @@
 """Query the Git history of a file without running filters or hooks, and without fetching."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Convert YAML documents to Kubernetes objects, without rendering them."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace

@@ -4,8 +4,6 @@ Kustomize would fetch URLs, read any file on the machine and run plugins. Such e
 Each is recorded as an ``UnreadFile``.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from collections.abc import Callable, Iterable, Iterator, Mapping

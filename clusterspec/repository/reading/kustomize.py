@@ -12,8 +12,6 @@ In this module, ``known`` is the index of the repository's kustomization files, 
 Kustomization.
 """
 
-from __future__ import annotations
-
 import copy
 import hashlib
 import json

@@ -3,8 +3,6 @@
 A file that exceeds a limit is skipped and reported as unreadable.
 """
 
-from __future__ import annotations
-
 MIB = 2**20
 MAX_MANIFEST_BYTES = 16 * MIB
 """Maximum bytes in a YAML file or any render input. Large operator bundles fit."""

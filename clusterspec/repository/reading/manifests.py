@@ -1,7 +1,5 @@
 """Parse the YAML and JSON files of a repository. A file that cannot be parsed becomes an ``UnreadFile``."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

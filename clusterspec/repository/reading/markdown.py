@@ -1,7 +1,5 @@
 """Parse Markdown files into lines, each with its section heading."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

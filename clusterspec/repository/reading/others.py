@@ -3,8 +3,6 @@
 An input that cannot be rendered is recorded as an ``UnreadFile``, so that the report can say what was not checked.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Helpers for POSIX paths relative to the repository root. The root itself is the empty string."""
 
-from __future__ import annotations
-
 import os
 import posixpath
 import re

@@ -1,7 +1,5 @@
 """Locate Kustomize and Helm, and run them without network access and with resource limits."""
 
-from __future__ import annotations
-
 import contextlib
 import os
 import resource

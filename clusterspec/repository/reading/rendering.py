@@ -1,7 +1,5 @@
 """Track all renders: which files they used, and which inputs could not be read."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import replace
 

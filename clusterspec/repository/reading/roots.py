@@ -8,8 +8,6 @@ In this module, ``written`` holds the Kubernetes objects before rendering, ``blo
 and ``known`` is the index of kustomization files.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ The API server would reject a field of the wrong type. Here the field is reporte
 the schema strings is described at ``_SCHEMAS``.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Apply ``.sourceignore`` files and ``spec.ignore`` as Flux's source-controller does."""
 
-from __future__ import annotations
-
 from functools import cache
 
 from pathspec import GitIgnoreSpec

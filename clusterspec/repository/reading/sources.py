@@ -4,8 +4,6 @@ In this module, ``reference`` is the value of a ``sourceRef`` field, and ``by`` 
 field. ``written`` holds the repository's objects before rendering.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Mapping
 from typing import Any

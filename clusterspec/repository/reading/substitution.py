@@ -4,8 +4,6 @@ The syntax follows Flux's envsubst, which differs from a shell: ``$NAME`` withou
 becomes ``$``, and the operators ``:+`` and ``:?`` supply a default value like ``:=``.
 """
 
-from __future__ import annotations
-
 import fnmatch
 import re
 from collections.abc import Mapping

@@ -4,8 +4,6 @@ The values are built directly from the events of PyYAML's C parser. PyYAML's com
 without a limit, rejects repeated anchors, and cannot count the values that aliases expand to.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import lru_cache

@@ -1,7 +1,5 @@
 """Collect the objects that Flux, Argo CD and local charts apply to each cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -4,8 +4,6 @@ The error requires a cluster with several nodes and a disk that is attached to o
 filesystems and node-local volumes are never attached in this way.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -4,8 +4,6 @@ Remote charts are never fetched, so these tables are all that the rules know abo
 charts' READMEs and default values. A chart that is not listed may install anything.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator
 

@@ -1,7 +1,5 @@
 """Collect PVCs from manifests, StatefulSet volumeClaimTemplates and Helm values."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 

@@ -1,7 +1,5 @@
 """Check that Flux sources contain the artifacts, paths, bases, modules and charts that objects need."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Select the Markdown documents and lines that describe the current state, rather than history or examples."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

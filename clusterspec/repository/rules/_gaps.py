@@ -3,8 +3,6 @@
 Those rules expect a ``Snapshot`` of a live cluster, so this module builds one from the manifests.
 """
 
-from __future__ import annotations
-
 import difflib
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find the gates in bootstrap scripts: kubectl commands that block until an object exists or is ready."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

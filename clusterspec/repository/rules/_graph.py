@@ -1,7 +1,5 @@
 """The order in which Flux applies the Kustomizations of a cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization

@@ -1,7 +1,5 @@
 """cert-manager's issuers and the references to them."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import dataclass
 from functools import partial

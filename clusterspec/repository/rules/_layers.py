@@ -1,7 +1,5 @@
 """Find Terraform layers: root modules whose numbered folders (01-…, 02-…) define the apply order."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """Find Talos machine configuration in a repository's YAML and Terraform files."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from typing import Any
 

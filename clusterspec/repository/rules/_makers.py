@@ -4,8 +4,6 @@ A possible creator is a chart, an operator, a script, the Kubernetes distributio
 reference from being wrongly reported as broken.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

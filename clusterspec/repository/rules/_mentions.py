@@ -1,7 +1,5 @@
 """Search scripts, documents and playbooks for instructions that create an object."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 

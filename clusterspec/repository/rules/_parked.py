@@ -1,7 +1,5 @@
 """Detect "parked" files: manifests that the owner has deliberately disabled, for example by a comment."""
 
-from __future__ import annotations
-
 import fnmatch
 import re
 from collections.abc import Callable, Iterable, Iterator

@@ -4,8 +4,6 @@ A missing folder is normally only listed in ``repo.unread``. This module reports
 the path is wrong.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Violation

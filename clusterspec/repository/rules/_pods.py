@@ -1,7 +1,5 @@
 """Locate the pod template and containers of a workload."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Parse MetalLB and Cilium load balancer address pools."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import IPv4Address

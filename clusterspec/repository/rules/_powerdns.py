@@ -1,7 +1,5 @@
 """Find the primary PowerDNS server, as a rendered workload or as a Helm release."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any

@@ -3,8 +3,6 @@
 The check for plaintext secrets uses these heuristics to avoid false positives.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from typing import Any

@@ -1,7 +1,5 @@
 """Recognise values that look like secrets but protect nothing: samples, placeholders and chart defaults."""
 
-from __future__ import annotations
-
 import re
 from typing import Any
 

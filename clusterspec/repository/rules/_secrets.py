@@ -1,7 +1,5 @@
 """Read the stores, generators and remote keys that ExternalSecrets refer to."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import dataclass
 from typing import Any

@@ -4,8 +4,6 @@ A missing object is not always an error, because a chart, an operator or a perso
 strong evidence that the reference is wrong.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable
 

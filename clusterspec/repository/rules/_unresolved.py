@@ -8,8 +8,6 @@
 4. Nothing can create the target: a ``Violation``.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from functools import cached_property

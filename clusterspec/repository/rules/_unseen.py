@@ -4,8 +4,6 @@ Examples are the values of remote charts, Terraform resources, scripts, and file
 input exists, the result is ``Undetermined``, unless the name is clearly a typo.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Helpers for searching parsed values for strings, placeholders and IP addresses."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network

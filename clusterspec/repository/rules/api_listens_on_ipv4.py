@@ -1,7 +1,5 @@
 """Repository rule: the Kubernetes API listens on IPv4."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Repository rule: the PowerDNS manifests have the settings that DNS zone transfers (AXFR) require."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from functools import partial

@@ -1,7 +1,5 @@
 """Repository rule: Flux or Argo CD can bring up an empty cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

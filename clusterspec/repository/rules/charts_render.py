@@ -1,7 +1,5 @@
 """Repository rule: the repository's Helm charts can be rendered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation

@@ -4,8 +4,6 @@ The API server VIP may itself need the CNI, so waiting for the VIP can deadlock.
 provisioner does the waiting.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -3,8 +3,6 @@
 Flux's own pods need the CNI, so Terraform installs it first, in layer 01.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation

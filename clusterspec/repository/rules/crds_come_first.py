@@ -1,7 +1,5 @@
 """Repository rule: Flux applies each CRD before the custom resources that need it."""
 
-from __future__ import annotations
-
 from collections import Counter, defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass

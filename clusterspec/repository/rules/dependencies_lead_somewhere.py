@@ -1,7 +1,5 @@
 """Repository rule: Flux dependencies exist and have no cycles."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterspec.repository.decision import Decision, Undetermined, Violation

@@ -1,7 +1,5 @@
 """Repository rule: Markdown documents contain no outdated IP addresses from before a network was renumbered."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from ipaddress import IPv4Address
 

@@ -1,7 +1,5 @@
 """Repository rule: links in documents lead to existing files."""
 
-from __future__ import annotations
-
 import posixpath
 import re
 from collections.abc import Iterator

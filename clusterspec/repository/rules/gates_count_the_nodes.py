@@ -3,8 +3,6 @@
 A "gate" is a script line that waits until `kubectl get nodes` returns a certain count.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

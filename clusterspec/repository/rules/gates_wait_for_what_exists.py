@@ -4,8 +4,6 @@ A "gate" is a script command that blocks until something is ready, such as `kube
 gate with a wrong name or address can never pass.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network

@@ -3,8 +3,6 @@
 An ExternalSecret that uses a random generator gets a new value at every refresh.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.durations import parse_go

@@ -1,7 +1,5 @@
 """Repository rule: the healthChecks of Flux Kustomizations refer to objects that exist."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 

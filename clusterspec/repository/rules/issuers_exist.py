@@ -1,7 +1,5 @@
 """Repository rule: every referenced cert-manager Issuer or ClusterIssuer exists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Undetermined, Violation

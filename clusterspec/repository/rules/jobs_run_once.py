@@ -1,7 +1,5 @@
 """Repository rule: Flux applies no self-deleting Job and no Velero Restore."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation, build_kind_pattern

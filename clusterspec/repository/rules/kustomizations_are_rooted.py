@@ -3,8 +3,6 @@
 A reachable Kustomization is called "rooted". Files that the owner has deliberately disabled ("parked") are exempt.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 

@@ -3,8 +3,6 @@
 Layers are applied in numeric order.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath

@@ -1,7 +1,5 @@
 """Repository rule: registry mirrors have a fallback."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from typing import Any
 from urllib.parse import urlsplit

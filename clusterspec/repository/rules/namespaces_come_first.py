@@ -1,7 +1,5 @@
 """Repository rule: Flux applies each Namespace before the objects in it."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Repository rule: Longhorn V2, OpenEBS LocalPV and Rook-Ceph are not used."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

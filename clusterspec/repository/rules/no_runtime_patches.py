@@ -1,7 +1,5 @@
 """Repository rule: Talos configuration is not patched at run time."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation

@@ -1,7 +1,5 @@
 """Repository rule: no PVC requests ReadWriteMany from a StorageClass that does not support it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

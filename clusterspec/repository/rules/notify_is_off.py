@@ -1,7 +1,5 @@
 """Repository rule: PowerDNS does not send DNS NOTIFY messages."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Repository rule: a single setting selects the ACME environment (staging or production) for a cluster."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -1,7 +1,5 @@
 """Repository rule: every object is applied by only one Flux Kustomization."""
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterator
 

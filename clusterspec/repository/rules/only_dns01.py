@@ -1,7 +1,5 @@
 """Repository rule: ACME issuers use DNS-01 only."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation

@@ -1,7 +1,5 @@
 """Repository rule: every Cilium network policy and Kyverno policy contains at least one rule."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation, build_kind_pattern

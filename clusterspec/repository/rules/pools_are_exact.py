@@ -1,7 +1,5 @@
 """Repository rule: load balancer address pools (MetalLB and Cilium) are valid and do not overlap."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from ipaddress import IPv4Network

@@ -1,7 +1,5 @@
 """Repository rule: advertised Tailscale subnet routes are valid and cover the load balancer address pools."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

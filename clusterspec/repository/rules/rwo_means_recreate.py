@@ -4,8 +4,6 @@ A rolling update can deadlock: the new pod waits for the volume, and the old pod
 is ready.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace

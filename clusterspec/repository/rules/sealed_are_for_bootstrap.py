@@ -6,8 +6,6 @@ must be an ExternalSecret.
 SealedSecrets that layer 00 writes are exempt, because that layer holds the secrets that must outlive the cluster.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 
 from clusterspec.repository.decision import Decision, Violation, build_kind_pattern

@@ -1,7 +1,5 @@
 """Repository rule: decryption is configured for every SOPS-encrypted manifest."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 

@@ -9,8 +9,6 @@ A value is reported if it passes three tests:
 Likely placeholders are only minor violations. `cause` holds hashes of the secrets until `_group_by_file` runs.
 """
 
-from __future__ import annotations
-
 import base64
 import hmac
 import os

@@ -3,8 +3,6 @@
 The application and the identity provider must read the same OIDC client secret, or signing in fails.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Repository rule: every referenced StorageClass exists."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator

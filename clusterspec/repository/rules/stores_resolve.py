@@ -1,7 +1,5 @@
 """Repository rule: every referenced SecretStore exists."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Undetermined, Violation

@@ -1,7 +1,5 @@
 """Repository rule: a Flux Kustomization's timeout is longer than the timeouts of the objects it waits for."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.durations import parse_go

@@ -1,7 +1,5 @@
 """Repository rule: TLS verification is never disabled."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """Repository rule: every variable that Flux substitutes is defined."""
 
-from __future__ import annotations
-
 import difflib
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Repository rule: charts, images, Git and OCI sources, and Terraform providers have pinned versions."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import replace

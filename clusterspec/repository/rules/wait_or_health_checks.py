@@ -1,7 +1,5 @@
 """Repository rule: Kustomizations use either wait or healthChecks."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 from clusterspec.repository.decision import Decision, Violation

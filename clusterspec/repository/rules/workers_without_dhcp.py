@@ -1,7 +1,5 @@
 """Repository rule: Talos workers with a static address do not also use DHCP, which would add a second address."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath

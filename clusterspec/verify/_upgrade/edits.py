@@ -3,8 +3,6 @@
 A fingerprint hides most values, and lacks an edit that the API server has rejected. The files have both.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Collection, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """Decides the verdict on an upgrade: `verify` sorts the findings, and each is then traced to an application."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import fields, replace
 from typing import Any

@@ -4,8 +4,6 @@ A marker is an empty hidden file at the top of a mount. It belongs to the contai
 the application has initialized the volume.
 """
 
-from __future__ import annotations
-
 import posixpath
 import secrets
 from collections.abc import Callable, Collection, Iterable, Iterator, Sequence

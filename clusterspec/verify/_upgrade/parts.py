@@ -1,7 +1,5 @@
 """Relates findings to the applications that a pull request changes, and to their edited fields."""
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping, Sequence

@@ -5,8 +5,6 @@ scenarios unreported and applies the working tree. pytest then runs and reports 
 At the end, the verdict on the change replaces the run's own, as in ``clusterspec verify``.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 from collections.abc import Generator, Iterator

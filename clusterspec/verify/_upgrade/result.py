@@ -1,7 +1,5 @@
 """The verdict on an upgrade, with a row for each application, and its summary in Markdown."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass

@@ -1,7 +1,5 @@
 """``python -m provisioning.lab.artifacts``: build the programs and images of the lab, or list them."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Sequence

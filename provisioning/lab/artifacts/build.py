@@ -1,7 +1,5 @@
 """Obtain the programs and images of the lab, from the cache or by building them."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import shutil

@@ -4,8 +4,6 @@ Estimates start from the reference timings. `stretch` is the factor by which thi
 timings.
 """
 
-from __future__ import annotations
-
 import bisect
 import contextlib
 import json

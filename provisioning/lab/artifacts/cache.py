@@ -7,8 +7,6 @@ entry. An entry is compared with its manifest before use; a damaged one is built
 An entry is not protected against a program that writes into it through a hard link: see ``images.planting``.
 """
 
-from __future__ import annotations
-
 import fcntl
 import hashlib
 import json

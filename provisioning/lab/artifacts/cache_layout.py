@@ -1,7 +1,5 @@
 """The folder layout of the artifact cache, and cache lookups that report progress."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

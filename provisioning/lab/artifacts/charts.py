@@ -1,7 +1,5 @@
 """Package the Helm charts in upstream Go modules as a Helm repository for the lab."""
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io

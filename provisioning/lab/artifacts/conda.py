@@ -1,7 +1,5 @@
 """Download prebuilt programs, such as kubectl, from conda-forge and cache them."""
 
-from __future__ import annotations
-
 import importlib.util
 import json
 import platform

@@ -3,8 +3,6 @@
 A pinned series is a version prefix, such as "1.6".
 """
 
-from __future__ import annotations
-
 import subprocess
 from collections.abc import Iterable, Mapping, Sequence
 from pathlib import Path

@@ -4,8 +4,6 @@ This is a separate script, so that the build can kill it and rattler's threads s
 $CONDA_CHANNEL_ALIAS names a mirror, as it does for conda.
 """
 
-from __future__ import annotations
-
 import asyncio
 import os
 import sys

@@ -1,7 +1,5 @@
 """Compile the programs of one Go module for the lab."""
 
-from __future__ import annotations
-
 import fcntl
 import os
 import re

@@ -3,8 +3,6 @@
 The lab has its own Java installation, which does not know the host's network settings.
 """
 
-from __future__ import annotations
-
 import os
 import ssl
 import urllib.request

@@ -1,7 +1,5 @@
 """Run sequences of builds (lanes) in parallel. The first failure or an interrupt cancels all of them."""
 
-from __future__ import annotations
-
 import threading
 from collections.abc import Callable, Sequence
 from concurrent.futures import FIRST_EXCEPTION, ThreadPoolExecutor, wait

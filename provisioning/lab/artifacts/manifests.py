@@ -3,8 +3,6 @@
 They come from the same Go modules as the programs, at the versions pinned in pins.toml.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 from dataclasses import asdict

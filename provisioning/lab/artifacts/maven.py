@@ -1,7 +1,5 @@
 """Download and unpack a Java application from a Maven repository, for an image of the lab."""
 
-from __future__ import annotations
-
 import fnmatch
 import hashlib
 import json

@@ -3,8 +3,6 @@
 mmdebstrap creates the lab's Debian system. The `tick` arguments are progress callbacks, called about once a second.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

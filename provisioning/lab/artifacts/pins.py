@@ -5,8 +5,6 @@ below `modules/` with the go.mod and go.sum of a build. "The product" is the ups
 the lab may patch.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re

@@ -1,7 +1,5 @@
 """Run a build tool with a log file and a progress callback. The tool is killed when this process exits."""
 
-from __future__ import annotations
-
 import os
 import signal
 import subprocess

@@ -1,7 +1,5 @@
 """Progress updates (ticks) of artifact builds, and plain text output for commands without a progress display."""
 
-from __future__ import annotations
-
 import contextlib
 import sys
 import threading

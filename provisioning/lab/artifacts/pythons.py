@@ -4,8 +4,6 @@ The image takes the interpreter from Debian. The dependencies are wheels that a 
 independently of the project's environment.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import sys

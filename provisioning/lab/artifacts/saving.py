@@ -4,8 +4,6 @@ The file is a compressed tar with the entries' folders, each beginning with its 
 with that manifest, which detects damage; a hash of the whole file, transferred separately, detects tampering.
 """
 
-from __future__ import annotations
-
 import hashlib
 import itertools
 import json

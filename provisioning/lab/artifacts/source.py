@@ -4,8 +4,6 @@ pins.toml declares four kinds of patches: `without` deletes files, `instead` rep
 imports, and `edits` replaces text. `product` is the directory with the unmodified upstream source.
 """
 
-from __future__ import annotations
-
 import json
 import os
 import re

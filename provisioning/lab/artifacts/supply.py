@@ -5,8 +5,6 @@ starts. Variants and already running labs wait for all artifacts first. Waiting 
 the unit's readiness timeout, nor against `timeouts.bootstrap` while no other unit is working.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import threading

@@ -8,8 +8,6 @@ Every function that takes a system folder also accepts `HOST`, the host's root. 
 `SystemPath`; `file` converts it to a host path that can be opened.
 """
 
-from __future__ import annotations
-
 import os
 import shlex
 import shutil

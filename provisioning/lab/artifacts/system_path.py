@@ -1,7 +1,5 @@
 """A path type for files in the lab's Debian system, which cannot be opened on the host by mistake."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

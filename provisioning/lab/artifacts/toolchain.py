@@ -1,7 +1,5 @@
 """Find the Go toolchain that pins.toml specifies, and isolate builds from the host's Go settings."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

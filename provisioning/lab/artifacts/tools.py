@@ -4,8 +4,6 @@ A launcher is a shell script that runs one of its programs on the host. The syml
 the newest folder of launchers, so that a process finds them without building anything.
 """
 
-from __future__ import annotations
-
 import os
 import shutil
 import sys

@@ -1,7 +1,5 @@
 """Directory trees for images, built from Go sources, Python applications, Maven archives or Debian packages."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from pathlib import Path

@@ -4,8 +4,6 @@ apt verifies the packages against its signed lists. Debian replaces a release wi
 release series is pinned.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import tempfile

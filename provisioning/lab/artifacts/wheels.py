@@ -1,7 +1,5 @@
 """Copy programs from an installed Python package into the build cache of the lab."""
 
-from __future__ import annotations
-
 import importlib.metadata
 import json
 import shutil

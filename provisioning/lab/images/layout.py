@@ -3,8 +3,6 @@
 The layers are not compressed: they are unpacked at once, on the same machine.
 """
 
-from __future__ import annotations
-
 import hashlib
 import io
 import json

@@ -1,7 +1,5 @@
 """Find the shared libraries that must be copied into a container image together with a program."""
 
-from __future__ import annotations
-
 import functools
 import re
 import subprocess

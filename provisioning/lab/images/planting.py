@@ -3,8 +3,6 @@
 Each node gets a copy of the image seed, with hard links for the files that never change.
 """
 
-from __future__ import annotations
-
 import errno
 import os
 import subprocess

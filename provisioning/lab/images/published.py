@@ -3,18 +3,14 @@
 No running registry or push is needed: a registry that starts with this folder serves the images.
 """
 
-from __future__ import annotations
-
 import gzip
 import hashlib
 import io
 import json
 import tarfile
 from functools import cache
-from typing import TYPE_CHECKING, Any
-
-if TYPE_CHECKING:
-    from pathlib import Path
+from pathlib import Path
+from typing import Any
 
 _STORAGE_PREFIX = "docker/registry/v2"
 _MANIFEST_TYPE = "application/vnd.docker.distribution.manifest.v2+json"

@@ -3,8 +3,6 @@
 Each lab node starts with a copy, so no node has to import images.
 """
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

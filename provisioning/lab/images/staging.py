@@ -1,7 +1,5 @@
 """Create the folder of an image's layer from its definition."""
 
-from __future__ import annotations
-
 import base64
 import fnmatch
 import os

@@ -10,14 +10,14 @@ The `owner` variant simulates a script that exits while Flux is still reconcilin
 `converge` returns at once for the last layer. `Shell.serve` calls `catch_up` after the response, which does the work.
 """
 
-from __future__ import annotations
-
 import contextlib
 import socketserver
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field, replace
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler
-from typing import TYPE_CHECKING, Any
+from pathlib import Path
+from typing import Any
 from urllib.parse import unquote
 
 from clusterspec.inventory.problem import UserError
@@ -30,16 +30,11 @@ from clusterspec.provisioning.converge import (
     converge,
     no_missing_artifacts,
 )
+from clusterspec.provisioning.events import Listener
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.layers.resources import RESOURCE_TYPES
 from clusterspec.provisioning.lab.units.layer_02_services import repository
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
-    from clusterspec.provisioning.events import Listener
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 @dataclass(slots=True)

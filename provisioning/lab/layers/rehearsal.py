@@ -4,27 +4,20 @@
 once in layer 01, waits for the orphaned OpenTofu process, and resumes. `Rehearsal.build` later recreates the lab.
 """
 
-from __future__ import annotations
-
 import re
 import signal
 import sys
 import textwrap
 from collections.abc import Callable
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from clusterspec import paths
 from clusterspec.provisioning import events
 from clusterspec.provisioning.consent import OPTION, PLAN_OPTION
-from clusterspec.provisioning.lab.layers.workspace import base_search_path
+from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.layers.workspace import Shell, base_search_path
 from clusterspec.provisioning.rebuild.journal import Journal
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.provisioning.lab.lab import Lab
-    from clusterspec.provisioning.lab.layers.workspace import Shell
 
 NAME = "rebuild"
 """The name of the rebuild's log, and the label of the progress events while the cluster is recreated."""

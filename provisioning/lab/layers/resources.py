@@ -3,24 +3,18 @@
 Most resources are created by running a unit.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import os
 import shutil
+from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.lab import machine, network
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider, repository, vault_api
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-    from pathlib import Path
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 @dataclass(frozen=True, slots=True)

@@ -3,18 +3,13 @@
 The source is a named pipe that `terraform_remote_state` reads as a state file, so no provider is needed.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os
 import secrets
 import threading
-from typing import TYPE_CHECKING
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from pathlib import Path
+from collections.abc import Generator
+from pathlib import Path
 
 
 @contextlib.contextmanager

@@ -1,31 +1,24 @@
 """Run commands in the lab's platform checkout, which holds the Terraform states, while serving the lab API."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os
 import signal
 import subprocess
+from collections.abc import Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+from pathlib import Path
+from socketserver import BaseServer
+from typing import IO
 
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.network import proxy_variables
 from clusterspec.provisioning.identity.administration import realm_of
 from clusterspec.provisioning.lab import machine
-from clusterspec.provisioning.lab.lab import require_section
+from clusterspec.provisioning.lab.lab import Lab, require_section
 from clusterspec.provisioning.lab.layers import api, token
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.units.layer_02_services import repository
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Generator, Mapping, Sequence
-    from pathlib import Path
-    from socketserver import BaseServer
-    from typing import IO
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 _PROVIDER = "terraform-provider-lab"
 ARTIFACTS = (_PROVIDER, "opentofu", "kubernetes")

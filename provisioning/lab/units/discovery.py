@@ -5,23 +5,18 @@ generated unit, to which the tables `MORE`, `TIMEOUTS` and `AFTER` add readiness
 backlog item is a nested variant, such as `backlog/website`. The bootstrap continues if one of its units fails.
 """
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import pkgutil
+from collections.abc import Iterator, Sequence
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from clusterspec.provisioning.graph import Unit
 from clusterspec.provisioning.lab import units, variants
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import kustomization
 from clusterspec.provisioning.lab.variants import composition
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Sequence
-
-    from clusterspec.provisioning.graph import Unit
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 def discover(variant_names: Sequence[str] = ()) -> tuple[Unit[Lab], ...]:

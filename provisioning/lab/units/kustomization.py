@@ -8,12 +8,11 @@ The unit's gate passes when Flux has applied the Git server's newest commit and 
 ready. These are checked directly, because Flux's own condition may be an hour old.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
+from collections.abc import Callable, Iterator, Mapping
 from datetime import UTC, datetime, timedelta
 from functools import partial
-from typing import TYPE_CHECKING
+from pathlib import Path
 
 import yaml
 
@@ -21,15 +20,9 @@ from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube import flux
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import REPOSITORY
+from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
 from clusterspec.provisioning.lab.units import login_start, outputs, readiness, rollout
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterator, Mapping
-    from pathlib import Path
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 NAMESPACE = "flux-system"
 BUILD_FAILED_PREFIX = "BuildFailed: "

@@ -1,19 +1,13 @@
 """The readiness check for an SSO application: starting a login must redirect to the identity provider."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.walk import LoginSession
-from clusterspec.provisioning.lab.lab import require_section
+from clusterspec.provisioning.lab.lab import Lab, require_section
 from clusterspec.provisioning.lab.units import publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 _TIMEOUT_SECONDS = 5.0
 

@@ -1,7 +1,5 @@
 """Read the Ready condition of cert-manager and Flux objects."""
 
-from __future__ import annotations
-
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 
 

@@ -3,15 +3,14 @@
 The values are stored in the ConfigMap `cluster-settings`. Those named `*_authority` are CA certificates.
 """
 
-from __future__ import annotations
-
 import hashlib
 import json
+from collections.abc import Mapping
 from string import Template
-from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.identity.administration import get_public_origin
 from clusterspec.provisioning.lab.images.definitions import REGISTRY
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import discovery
 from clusterspec.provisioning.lab.units.layer_00_persistent_auth import sealed_files
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
@@ -25,11 +24,6 @@ from clusterspec.provisioning.lab.units.layer_02_services import identity_provid
 from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
 from clusterspec.provisioning.lab.units.layer_02_services.powerdns_api import SOA_EXPIRE, SOA_MINIMUM
 from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 _CHARTS = ("cert-manager", "external-dns", "external-secrets", "metallb", "sealed-secrets")
 """Helm charts whose values take the image name and tag separately."""

@@ -25,8 +25,6 @@ A `standalone` variant is a different platform. It reuses only the units and ima
 A variant with a `[subset]` table is a smaller lab. It keeps only the parts of the default lab that the table lists.
 """
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Collection, Iterable, Mapping
 from dataclasses import dataclass, field

@@ -1,7 +1,5 @@
 """Apply variants to the lab's inventory and platform repository. The results are cached by content hash."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Repository checks that the documentation contains no outdated IP addresses and no links to missing files."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios
 
 scenarios("decisions/repository/documents.feature")

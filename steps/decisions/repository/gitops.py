@@ -1,7 +1,5 @@
 """Repository checks that Flux applies Kustomizations in dependency order."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios
 
 scenarios("decisions/repository/gitops.feature")

@@ -3,8 +3,6 @@
 No layer may depend on a later layer, and Flux must manage neither CoreDNS nor the CNI plugin.
 """
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios
 
 scenarios("decisions/repository/layers.feature")

@@ -1,7 +1,5 @@
 """Repository checks that Talos nodes are configured when created, and pull images without the Harbor registry."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios
 
 scenarios("decisions/repository/nodes.feature")

@@ -3,8 +3,6 @@
 A waiver is stale if it has expired or matches nothing.
 """
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios, then
 
 scenarios("decisions/repository/reading.feature")

@@ -1,7 +1,5 @@
 """Repository checks that the bootstrap uses SealedSecrets, and the runtime uses External Secrets."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios
 
 scenarios("decisions/repository/secrets.feature")

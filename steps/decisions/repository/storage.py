@@ -1,7 +1,5 @@
 """Repository checks that storage uses Proxmox CSI, with ReadWriteOnce volumes only."""
 
-from __future__ import annotations
-
 from pytest_bdd import scenarios
 
 scenarios("decisions/repository/storage.feature")

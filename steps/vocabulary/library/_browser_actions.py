@@ -1,7 +1,5 @@
 """Browser steps for the keyboard, the mouse and optional dialogs."""
 
-from __future__ import annotations
-
 import unicodedata
 from contextlib import AbstractContextManager
 from functools import partial

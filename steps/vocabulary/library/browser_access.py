@@ -1,7 +1,5 @@
 """Browser steps that sign users in and out, and check who is denied."""
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial

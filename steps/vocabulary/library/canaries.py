@@ -1,7 +1,5 @@
 """The two steps that divide a `@canary` scenario into creating steps and checking steps."""
 
-from __future__ import annotations
-
 from typing import Any, Protocol
 
 from clusterspec.findings.rule import Rule

@@ -5,8 +5,6 @@ to `journey.cleanups`. Any other step closes the block. At pytest's teardown, or
 the blocks, last one first. This is after the evidence of a failure is collected, and before the fixtures end.
 """
 
-from __future__ import annotations
-
 import contextlib
 import inspect
 import sys

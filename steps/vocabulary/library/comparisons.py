@@ -4,8 +4,6 @@ A step's pattern captures the text with `COMPARISON`, `parse_comparison` splits 
 `Comparison.holds` applies it to a value.
 """
 
-from __future__ import annotations
-
 import json
 import operator
 import re

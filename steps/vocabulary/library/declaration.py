@@ -1,7 +1,5 @@
 """Declares a library step together with what is known about it before it runs: examples, effect and subjects."""
 
-from __future__ import annotations
-
 import enum
 import inspect
 import re

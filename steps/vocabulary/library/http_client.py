@@ -9,8 +9,6 @@
 * Tokens captured from the user's browser go with the cookies, but only to the origin of the first hop.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping

@@ -1,7 +1,5 @@
 """Library steps that prepare and send HTTP requests."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import AbstractContextManager

@@ -4,8 +4,6 @@ A server error, an error page or a CSRF rejection must not pass a check by accid
 checks the status first. That sets `Exchange.is_status_checked`, which permits negative checks of the content.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from dataclasses import dataclass

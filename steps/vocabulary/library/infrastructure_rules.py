@@ -1,7 +1,5 @@
 """Rules reported by the library steps for the network, Kubernetes, nodes, Vault and metrics."""
 
-from __future__ import annotations
-
 from clusterspec.findings.rule import Rule
 
 PORT_NOT_OPEN = Rule(

@@ -1,7 +1,5 @@
 """The state that the library steps of one scenario share: values, the current user, sessions and clean-up."""
 
-from __future__ import annotations
-
 import re
 import secrets
 import unicodedata

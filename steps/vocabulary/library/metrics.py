@@ -1,7 +1,5 @@
 """The library step for PromQL queries."""
 
-from __future__ import annotations
-
 import json
 import math
 import re

@@ -1,7 +1,5 @@
 """The exception for a check that fails without polling."""
 
-from __future__ import annotations
-
 from clusterspec.probes.waiting import NeverHappened, Seen, Timeouts, WaitReport
 
 

@@ -1,7 +1,5 @@
 """Library steps for DNS records and TCP ports, from a vantage point, a node or a pod."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace

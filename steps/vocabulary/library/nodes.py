@@ -1,7 +1,5 @@
 """Library steps for the sysctls, files, mounts, kernel modules and services of nodes."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass

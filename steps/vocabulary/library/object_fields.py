@@ -1,7 +1,5 @@
 """The library step for any field of any Kubernetes object."""
 
-from __future__ import annotations
-
 import re
 from base64 import b64decode
 from urllib.parse import quote

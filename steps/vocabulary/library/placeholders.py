@@ -3,8 +3,6 @@
 Substitution is a single pass, so braces inside a value are never expanded. `{{name}}` is the literal text `{name}`.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import shlex

@@ -1,7 +1,5 @@
 """The time limit and the observations that the library steps for infrastructure share."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 
 from clusterspec.probes.waiting import Timeouts

@@ -1,7 +1,5 @@
 """The library step for the keys of a Vault secret."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 
 from clusterspec.findings.blame import blaming

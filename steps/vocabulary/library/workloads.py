@@ -1,7 +1,5 @@
 """Library steps that act on workloads: a command in a pod, one run of a CronJob, and a restart."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Sequence
 from typing import Protocol, TypeAlias

@@ -9,8 +9,6 @@ Every recorded name is a permanent promise, so record only releases. The records
 and names outside ``__all__``; `offered_names` leaves these out.
 """
 
-from __future__ import annotations
-
 import ast
 import io
 import re

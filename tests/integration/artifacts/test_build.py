@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/artifacts/test_build.py."""
 
-from __future__ import annotations
-
 import threading
 
 import pytest

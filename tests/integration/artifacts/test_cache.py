@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/artifacts/test_cache.py."""
 
-from __future__ import annotations
-
 import signal
 
 from clusterspec.provisioning.lab.artifacts import cache

@@ -1,7 +1,5 @@
 """What the host must bring: Debian packages, the Go toolchain, and programs of Python packages."""
 
-from __future__ import annotations
-
 import importlib.metadata
 import sys
 import sysconfig

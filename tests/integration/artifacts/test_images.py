@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/artifacts/test_images.py."""
 
-from __future__ import annotations
-
 import os
 import tempfile
 from pathlib import Path, PurePosixPath

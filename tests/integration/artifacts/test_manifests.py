@@ -1,7 +1,5 @@
 """Which manifests are exported, and how a chart of a module is packed."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import tarfile

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/artifacts/test_progress.py."""
 
-from __future__ import annotations
-
 import os
 import select
 from pathlib import Path

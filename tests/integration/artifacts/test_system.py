@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/artifacts/test_system.py."""
 
-from __future__ import annotations
-
 import subprocess
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/artifacts/test_system_path.py."""
 
-from __future__ import annotations
-
 import os
 import shutil
 import subprocess

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/artifacts/test_trees.py."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

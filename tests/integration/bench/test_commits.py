@@ -1,7 +1,5 @@
 """What can be known of the benchmark of `verify` without a lab: its list, its edits, its Git and its scores."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

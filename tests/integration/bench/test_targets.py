@@ -1,7 +1,5 @@
 """The comparison of two checkouts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """A commit is named only when a real checkout shows it."""
 
-from __future__ import annotations
-
 import shlex
 import subprocess
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/changes/test_suspects.py."""
 
-from __future__ import annotations
-
 from tests.integration.changes.test_commits import Repository, deployment
 from tests.unit.changes.objects import (
     WEB,

@@ -1,7 +1,5 @@
 """A suite for one application needs no cluster, and a simple run imports little."""
 
-from __future__ import annotations
-
 import json
 import os
 import re

@@ -1,7 +1,5 @@
 """Runs `clusterspec run --watch` against a small application, and edits the suite as its author would."""
 
-from __future__ import annotations
-
 import os
 import queue
 import signal

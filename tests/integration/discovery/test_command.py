@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/discovery/test_command.py."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

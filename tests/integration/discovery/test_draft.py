@@ -1,7 +1,5 @@
 """An inventory is drafted right from the lab, seen as a stranger's cluster, and from a renamed one."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/discovery/test_sources.py."""
 
-from __future__ import annotations
-
 import json
 from ipaddress import IPv4Network
 from pathlib import Path

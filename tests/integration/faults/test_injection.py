@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/faults/test_injection.py."""
 
-from __future__ import annotations
-
 import shutil
 import signal
 import subprocess

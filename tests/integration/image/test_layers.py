@@ -1,7 +1,5 @@
 """The image of the suite: what is in its layers, and that equal inputs give an equal image."""
 
-from __future__ import annotations
-
 import json
 import re
 import subprocess

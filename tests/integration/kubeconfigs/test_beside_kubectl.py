@@ -1,7 +1,5 @@
 """Every client connects where the real kubectl does. All servers and proxies listen on loopback."""
 
-from __future__ import annotations
-
 import base64
 import contextlib
 import gzip

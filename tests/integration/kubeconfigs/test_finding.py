@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/kubeconfigs/test_finding.py."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

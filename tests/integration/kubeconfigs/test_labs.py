@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/kubeconfigs/test_labs.py."""
 
-from __future__ import annotations
-
 import os
 
 import pytest

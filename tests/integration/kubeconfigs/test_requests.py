@@ -1,7 +1,5 @@
 """Credentials, proxies, and an API server that is busy."""
 
-from __future__ import annotations
-
 import base64
 import json
 import os

@@ -1,7 +1,5 @@
 """A whole run with workers, while its owner switches to another cluster."""
 
-from __future__ import annotations
-
 import os
 
 from tests import warm

@@ -1,7 +1,5 @@
 """The Git folder that docs/nightly.md describes, and its ConfigMaps as the kubelet mounts them."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import subprocess

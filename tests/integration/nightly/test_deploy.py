@@ -1,7 +1,5 @@
 """The units, the alert rules and the CI recipes fit the program that they start or read."""
 
-from __future__ import annotations
-
 import os
 import re
 import shlex

@@ -1,7 +1,5 @@
 """Frequent runs of a suite without a cluster, against an application that changes its user's password."""
 
-from __future__ import annotations
-
 import os
 from base64 import b64encode
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer

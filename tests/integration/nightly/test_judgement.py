@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/nightly/test_judgement.py."""
 
-from __future__ import annotations
-
 import signal
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """A night refuses a cluster that it was not meant for, and says what it lacks."""
 
-from __future__ import annotations
-
 import tomllib
 from collections.abc import Iterator
 from pathlib import Path

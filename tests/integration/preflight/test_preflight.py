@@ -1,7 +1,5 @@
 """What a run needs is tried, and what is missing is named with the scenarios that it costs."""
 
-from __future__ import annotations
-
 import json
 import tomllib
 from collections.abc import Iterator

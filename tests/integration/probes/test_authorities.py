@@ -1,7 +1,5 @@
 """Every kind of client trusts the same authorities, wherever these are named."""
 
-from __future__ import annotations
-
 import contextlib
 import http.server
 import os

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/probes/test_node.py."""
 
-from __future__ import annotations
-
 import stat
 from pathlib import Path
 from typing import Any, cast

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/probes/test_small_looks.py."""
 
-from __future__ import annotations
-
 from clusterspec.probes.network import routes
 from clusterspec.probes.network.routes import Hop
 from clusterspec.probes.vantage import LocalVantage

@@ -1,7 +1,5 @@
 """Etcd on Talos, by a talosctl that prints what its source says."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/probes/test_transfer.py."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/probes/test_vantage.py."""
 
-from __future__ import annotations
-
 import time
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """How make chooses where the lab runs, and what it asks of an engine. The engine and the user's id are stubs."""
 
-from __future__ import annotations
-
 import json
 import os
 import shutil

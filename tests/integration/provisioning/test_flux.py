@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/provisioning/test_flux.py."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Branches of a repository behind a real ssh server on loopback."""
 
-from __future__ import annotations
-
 import os
 import pwd
 import shutil

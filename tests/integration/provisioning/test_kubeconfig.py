@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/provisioning/test_kubeconfig.py."""
 
-from __future__ import annotations
-
 import json
 import sys
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/provisioning/test_proxmox.py."""
 
-from __future__ import annotations
-
 import os
 import sys
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """A command of a rebuild gets at most one interrupt, and is never killed."""
 
-from __future__ import annotations
-
 import os
 import signal
 import threading

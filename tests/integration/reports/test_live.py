@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/reports/test_live.py."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import timedelta
 from pathlib import Path

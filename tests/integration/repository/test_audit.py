@@ -1,7 +1,5 @@
 """Rules, waivers and verdicts."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from datetime import date
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What clusters get through Flux and Kustomize, rendered by the real program."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterspec.repository.repository import Repository

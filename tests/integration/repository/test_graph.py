@@ -1,7 +1,5 @@
 """The graph of Kustomizations."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

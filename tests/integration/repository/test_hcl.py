@@ -1,7 +1,5 @@
 """Terraform's files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from clusterspec.repository.reading.hcl import all_blocks

@@ -1,7 +1,5 @@
 """Scripts."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.unit.repository.made import repository

@@ -1,7 +1,5 @@
 """Tests that start programs; the related unit tests are in tests/unit/repository/test_yaml.py."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 from tests.unit.repository.made import repository

@@ -1,7 +1,5 @@
 """An API server on loopback that answers while the file `identity` exists, as a cluster of the owner's layers does."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Iterator
 from contextlib import contextmanager

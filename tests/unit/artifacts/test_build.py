@@ -1,7 +1,5 @@
 """How artifacts are obtained: their progress, and the removal of Go's build cache."""
 
-from __future__ import annotations
-
 import contextlib
 import threading
 from dataclasses import replace

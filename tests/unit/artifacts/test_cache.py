@@ -1,7 +1,5 @@
 """The cache: what names an entry, and that nothing damaged or half made is ever used."""
 
-from __future__ import annotations
-
 import os
 import subprocess
 import sys

@@ -1,7 +1,5 @@
 """Image definitions, what is put into an image, and how a node gets its copy of all of them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

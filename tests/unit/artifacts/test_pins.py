@@ -1,7 +1,5 @@
 """pins.toml and the go.mod folders agree, and any difference is an error before the build."""
 
-from __future__ import annotations
-
 import re
 import shutil
 import tomllib

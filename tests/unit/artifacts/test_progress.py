@@ -1,7 +1,5 @@
 """What a person sees while things are built, and what happens to the builder when they stop it."""
 
-from __future__ import annotations
-
 import io
 
 from clusterspec.provisioning.lab.artifacts.progress import Console, State, Task, Tick

@@ -1,7 +1,5 @@
 """What is taken from a module's source: as it is pinned, with files of ours in its place, and folders of it."""
 
-from __future__ import annotations
-
 import json
 import re
 from dataclasses import replace

@@ -1,7 +1,5 @@
 """The lab's Debian system: its packages, its files, its mirrors, and the launchers of its programs."""
 
-from __future__ import annotations
-
 import os
 from dataclasses import replace
 from pathlib import Path

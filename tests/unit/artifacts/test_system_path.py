@@ -1,7 +1,5 @@
 """A path of the lab's system opens that system's file, and never this machine's."""
 
-from __future__ import annotations
-
 import contextlib
 import sqlite3
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Folders that images take whole: an archive by its hash, and a Python application by its lock."""
 
-from __future__ import annotations
-
 import hashlib
 import os
 import zipfile

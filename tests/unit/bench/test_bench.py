@@ -1,7 +1,5 @@
 """How the figures are computed."""
 
-from __future__ import annotations
-
 from bench import logins
 from bench.outage import outage
 from clusterspec.provisioning.events import Outcome, PhaseEvent

@@ -1,7 +1,5 @@
 """How the suite's causes are scored against the ground truth of an incident."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """How what is said of a recording is scored, and counted for each rule."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

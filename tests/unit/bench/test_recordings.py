@@ -1,7 +1,5 @@
 """A recording answers as the server did, and holds no credential."""
 
-from __future__ import annotations
-
 import base64
 import json
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Bad outcomes of a look, each given by one server on loopback, whatever protocol the client speaks."""
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import json

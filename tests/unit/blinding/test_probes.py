@@ -1,7 +1,5 @@
 """No function that observes takes a bad answer for a good state, whatever the answer is."""
 
-from __future__ import annotations
-
 import json
 import ssl
 import time

@@ -1,12 +1,11 @@
 """No Then is true of a cluster that has nothing."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import json
 import pkgutil
 import sys
+from annotationlib import Format
 from collections.abc import Callable, Iterator, Mapping
 from typing import Any, NamedTuple, NoReturn
 
@@ -135,7 +134,7 @@ def found(monkeypatch: pytest.MonkeyPatch) -> Iterator[Steps]:
 def ask(step: Step, makers: Mapping[tuple[str, str], Step]) -> object:
     """Call a step with its fixtures; those that other steps return are made first."""
     given: dict[str, object] = {}
-    for name, parameter in inspect.signature(step).parameters.items():
+    for name, parameter in inspect.signature(step, annotation_format=Format.STRING).parameters.items():
         maker = makers.get((step.__module__, name))
         if name in FIXTURES:
             given[name] = FIXTURES[name]

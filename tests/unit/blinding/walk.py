@@ -1,10 +1,9 @@
 """Every function of `probes` and `applications` that observes, found by its signature, with arguments to call it."""
 
-from __future__ import annotations
-
 import importlib
 import inspect
 import pkgutil
+from annotationlib import Format
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
@@ -162,9 +161,13 @@ def functions() -> Mapping[str, Callable[..., object]]:
 
 
 def _observes(function: Callable[..., object]) -> bool:
-    kinds = set(map(_kind, inspect.signature(function).parameters.values()))
+    kinds = set(map(_kind, _read_parameters(function).values()))
     in_browser = function.__module__.startswith("clusterspec.probes.browser.") and "Page" in kinds
     return in_browser or bool(kinds & {*FROM, "Site"})
+
+
+def _read_parameters(function: Callable[..., object]) -> Mapping[str, inspect.Parameter]:
+    return inspect.signature(function, annotation_format=Format.STRING).parameters
 
 
 def _kind(parameter: inspect.Parameter) -> str:
@@ -192,7 +195,7 @@ def _arguments(function: Callable[..., object], place: Place) -> Iterator[tuple[
         "proc": place.roots.parent,
         "verify": place.roots,
     }
-    for name, parameter in inspect.signature(function).parameters.items():
+    for name, parameter in _read_parameters(function).items():
         if parameter.kind is parameter.VAR_POSITIONAL:
             continue
         if _kind(parameter) in FROM:

@@ -1,7 +1,5 @@
 """A small cluster as its API has it, and its fingerprints."""
 
-from __future__ import annotations
-
 import copy
 from datetime import UTC, datetime
 

@@ -1,7 +1,5 @@
 """The gate, comparisons and the history go by findings: a red scenario does not hide a further one."""
 
-from __future__ import annotations
-
 import sqlite3
 from contextlib import nullcontext
 from dataclasses import replace

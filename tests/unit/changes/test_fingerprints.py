@@ -1,7 +1,5 @@
 """What a fingerprint keeps, what it never keeps, and how two differ."""
 
-from __future__ import annotations
-
 import gzip
 import json
 from dataclasses import replace

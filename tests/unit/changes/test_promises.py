@@ -1,7 +1,5 @@
 """The path of a scenario follows from its words, its needs, its requests and its faults."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.health import Ref

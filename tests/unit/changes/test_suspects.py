@@ -1,7 +1,5 @@
 """What a run says of the changes on the path of a failure, by the runs before it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

@@ -1,7 +1,5 @@
 """The errors of `run --headed` and `run --watch`, and the detection of saved files."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

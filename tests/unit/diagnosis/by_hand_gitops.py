@@ -1,7 +1,5 @@
 """Flux: a healthy platform, and what each fault changes of it. The messages are those of its version 2.9."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """Identity: a healthy cluster, and what each fault changes of it. Written by hand."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime

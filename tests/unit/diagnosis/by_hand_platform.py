@@ -1,7 +1,5 @@
 """Secrets, the platform's services and what needs what: a healthy cluster, and what each fault changes of it."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta

@@ -1,7 +1,5 @@
 """A probe's value outlives the record: encoded as JSON, found however deeply it is nested, decoded to the same type."""
 
-from __future__ import annotations
-
 import dataclasses
 import importlib
 import json

@@ -1,7 +1,5 @@
 """The findings with which a step fails are the causes of its scenario."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

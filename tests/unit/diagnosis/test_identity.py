@@ -1,7 +1,5 @@
 """What the snapshot at identity is made of: typed, of the platform only, and without a client's secret."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64encode
 from dataclasses import replace

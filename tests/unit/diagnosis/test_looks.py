@@ -1,7 +1,5 @@
 """Looks are taken all at once, in bounded time; what cannot be seen is a value too, and hides nothing else."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import threading

@@ -1,7 +1,5 @@
 """What is collected of the nodes, and the causes that are named although a part of it is missing."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """Each cause is recognised by the facts of its fault, and by those of no other, nor by those of a healthy cluster."""
 
-from __future__ import annotations
-
 import fnmatch
 import json
 from collections.abc import Sequence

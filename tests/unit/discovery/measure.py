@@ -5,8 +5,6 @@
 compares the draft of a running lab with inventories/lab.toml.
 """
 
-from __future__ import annotations
-
 import sys
 import tomllib
 from collections.abc import Iterator

@@ -3,8 +3,6 @@
 The truth is `inventories/example-live.toml`.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -3,8 +3,6 @@
 What other programs would add is added here: addresses of load balancers, and the Secrets of External Secrets.
 """
 
-from __future__ import annotations
-
 import json
 import subprocess
 from base64 import b64encode

@@ -1,7 +1,5 @@
 """The lab on paper as a stranger's cluster: as it is, or with other names, networks and namespaces, and one worker."""
 
-from __future__ import annotations
-
 import json
 import re
 import tomllib

@@ -1,7 +1,5 @@
 """`python -m inventory discover`."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The table [sign_in], from routes and from stand-ins of a provider that is no known product."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The sources of a draft beside the lab: charts' workloads, Talos, the VPS and a repository."""
 
-from __future__ import annotations
-
 import json
 import tomllib
 from collections.abc import Mapping, Sequence

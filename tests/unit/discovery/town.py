@@ -1,7 +1,5 @@
 """What surrounds the lab on paper: name servers, websites and the VPS, for a workstation that finds them by address."""
 
-from __future__ import annotations
-
 import json
 import re
 import socket

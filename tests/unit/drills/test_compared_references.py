@@ -1,7 +1,5 @@
 """An undated row takes its age from the row that it refers to, as Gitea's link to an SSO account does."""
 
-from __future__ import annotations
-
 import contextlib
 import sqlite3
 

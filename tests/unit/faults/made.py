@@ -1,7 +1,5 @@
 """An empty target, and kinds of faults that record what was done."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from functools import cache

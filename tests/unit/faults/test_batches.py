@@ -1,7 +1,5 @@
 """Every fault has one run in the matrix, in which its scenarios cannot be red because of another fault."""
 
-from __future__ import annotations
-
 import pytest
 
 from tests.proof.batches import FEW, Batch, batches, conflicts, observers

@@ -1,7 +1,5 @@
 """Every name in the catalogue of faults exists: scenarios, incidents, objects of the lab."""
 
-from __future__ import annotations
-
 import dataclasses
 import re
 from collections.abc import Callable, Iterable, Iterator

@@ -1,7 +1,5 @@
 """A fault is recorded before its injection, reverted at every exit, and found by the next run."""
 
-from __future__ import annotations
-
 import json
 import os
 from functools import partial

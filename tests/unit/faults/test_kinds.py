@@ -1,7 +1,5 @@
 """The computations of the kinds, without a cluster: patches and their inverses, files and their originals."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any, cast
 

@@ -1,7 +1,5 @@
 """A symptom concerns one object, and not others with a similar name."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

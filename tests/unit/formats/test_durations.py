@@ -1,7 +1,5 @@
 """A duration means the same wherever it is written."""
 
-from __future__ import annotations
-
 import argparse
 
 import pytest

@@ -1,7 +1,5 @@
 """What every stored file has in common."""
 
-from __future__ import annotations
-
 import json
 
 import pytest

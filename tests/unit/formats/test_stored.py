@@ -4,8 +4,6 @@ Each archive was written by the commit of its name, against a real API server wi
 with evidence. Archives keep the times of their files, by which a run counts as judged. The pages are left out.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sqlite3

@@ -1,7 +1,5 @@
 """Inventories and pins as people write and save them."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """Ordinals of nodes."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.inventory.ordinals import ordinal, parse_ordinal

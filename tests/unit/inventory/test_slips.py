@@ -1,7 +1,5 @@
 """No misspelt or misplaced key is dropped in silence. The slips are made from the schema, for every key."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any, get_args

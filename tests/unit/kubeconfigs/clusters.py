@@ -1,7 +1,5 @@
 """Small API servers on loopback that have an identity, and kubeconfigs that lead to them."""
 
-from __future__ import annotations
-
 import base64
 import json
 import ssl

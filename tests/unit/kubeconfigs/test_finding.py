@@ -1,7 +1,5 @@
 """The cluster is found as kubectl finds it, and a run stays with it."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

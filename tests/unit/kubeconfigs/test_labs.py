@@ -1,7 +1,5 @@
 """A lab's kubeconfig is refused outside its lab, and no other is. Every server here is on loopback."""
 
-from __future__ import annotations
-
 import base64
 import dataclasses
 import select

@@ -1,7 +1,5 @@
 """The services that hear of nights."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import apprise

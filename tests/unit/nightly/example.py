@@ -1,7 +1,5 @@
 """What an owner applies for nights in Kubernetes, for the lab."""
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 import sys

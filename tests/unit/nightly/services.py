@@ -3,8 +3,6 @@
 `tests/products/test_nightly_issues.py` runs the tests of issues against a real Gitea too.
 """
 
-from __future__ import annotations
-
 import html
 import json
 import re

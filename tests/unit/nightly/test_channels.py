@@ -1,7 +1,5 @@
 """Every channel speaks the documented protocol of its service, and no error shows an address."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from typing import Any
 

@@ -1,7 +1,5 @@
 """A message counts as delivered only by the service's own answer, whatever lies between."""
 
-from __future__ import annotations
-
 import dataclasses
 from collections.abc import Callable
 from pathlib import Path

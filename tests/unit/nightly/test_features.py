@@ -1,7 +1,5 @@
 """The status of single features and scenarios, in the nightly run and in a schedule of selected scenarios."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
 

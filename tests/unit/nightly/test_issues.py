@@ -1,7 +1,5 @@
 """One issue is open while nights are red. `tests/products` runs these tests against a real Gitea too."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, replace
 from typing import Any
 

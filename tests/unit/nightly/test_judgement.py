@@ -1,7 +1,5 @@
 """How the record and the end of a run become the outcome of a night."""
 
-from __future__ import annotations
-
 import signal
 from datetime import date
 from pathlib import Path

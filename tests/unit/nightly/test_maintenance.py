@@ -1,7 +1,5 @@
 """A maintenance window has a beginning and an end that mean the same on every machine."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime
 from pathlib import Path
 

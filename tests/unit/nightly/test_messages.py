@@ -1,7 +1,5 @@
 """The text of the worst night fits every channel, and nothing in it becomes a mention, a link or a tag."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from typing import Any

@@ -1,7 +1,5 @@
 """What a night reports, and when."""
 
-from __future__ import annotations
-
 import dataclasses
 import json
 import os

@@ -1,7 +1,5 @@
 """A simulated lab host: a clock that only advances when told to, and a load that the test chooses."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

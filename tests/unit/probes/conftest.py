@@ -1,7 +1,5 @@
 """Servers that answer, or fail in a chosen way, on loopback."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import socketserver

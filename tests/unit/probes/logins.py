@@ -1,7 +1,5 @@
 """Stand-ins for a website behind a login proxy, and for a provider, with the ways in which real ones differ."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field

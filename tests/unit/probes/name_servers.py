@@ -1,7 +1,5 @@
 """A real PowerDNS on loopback, with a zone made for a test, and servers of transfers that break off in a chosen way."""
 
-from __future__ import annotations
-
 import socket
 import sqlite3
 import struct

@@ -1,7 +1,5 @@
 """What the servers and the network of `conftest.py` are made of."""
 
-from __future__ import annotations
-
 import socket
 import socketserver
 import ssl

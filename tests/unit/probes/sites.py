@@ -1,7 +1,5 @@
 """Websites of made-up hosts, over TLS on loopback, that answer as a test says."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from contextlib import ExitStack, contextmanager

@@ -1,7 +1,5 @@
 """The API server reviews what the operator may do, and keeps nothing of it."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

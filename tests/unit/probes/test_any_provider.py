@@ -1,7 +1,5 @@
 """Logins, providers and forgeries of which nothing is known, on stand-ins that answer over TLS."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Callable, Iterator, Mapping
 from urllib.parse import quote

@@ -1,7 +1,5 @@
 """Timeouts on a lab whose host is short of CPU."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from types import SimpleNamespace

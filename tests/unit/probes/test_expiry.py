@@ -1,7 +1,5 @@
 """The certificates of the cluster itself, and its tokens."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from datetime import UTC, datetime
 from pathlib import Path

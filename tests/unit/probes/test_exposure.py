@@ -1,7 +1,5 @@
 """What products answer an anonymous client: a demand for a login, or content."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What Flux reports, and what exists beside it."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime, timedelta
 from typing import Any

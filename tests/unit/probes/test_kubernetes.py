@@ -1,7 +1,5 @@
 """Readers against a web server that answers as the Kubernetes API is documented to."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import socket

@@ -1,7 +1,5 @@
 """Frequent runs stop sending a refused credential."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """The registry mirrors of nodes, and the images of a registry cache."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.probes.nodes import mirrors

@@ -1,7 +1,5 @@
 """What a provider says, signs and refuses: pages as Keycloak 26 and authentik make them, tokens of made-up keys."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from pathlib import Path

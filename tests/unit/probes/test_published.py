@@ -1,5 +1,3 @@
-from __future__ import annotations
-
 from clusterspec.probes.nameservers import published
 from clusterspec.probes.nameservers.published import Host, OwnershipRecord
 from clusterspec.probes.nameservers.transfer import Record

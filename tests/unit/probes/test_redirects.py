@@ -1,7 +1,5 @@
 """Whoever follows redirects sends no more requests than it said, and none that its guard refuses."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.probes.outcomes import Malformed

@@ -1,7 +1,5 @@
 """A refused credential is not sent twice, and no number of runs locks an account."""
 
-from __future__ import annotations
-
 import json
 from base64 import b64decode, b64encode
 from dataclasses import dataclass, field, replace

@@ -3,8 +3,6 @@
 Harbor's and Grafana's answers are written from their sources.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from dataclasses import dataclass

@@ -3,8 +3,6 @@
 Gitea's, OpenBao's and Synapse's words are as they were heard; Harbor's and Grafana's are from their sources.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Iterator
 from pathlib import Path

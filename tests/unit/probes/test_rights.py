@@ -1,7 +1,5 @@
 """What a request needs is named as RBAC names it, and without names in a record."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from pathlib import Path
 

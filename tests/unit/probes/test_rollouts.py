@@ -1,7 +1,5 @@
 """What only the next pod, rollout or drain meets."""
 
-from __future__ import annotations
-
 import json
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Pods that resolve by a search list, at a real name server on loopback."""
 
-from __future__ import annotations
-
 import socket
 import struct
 from dataclasses import dataclass, field

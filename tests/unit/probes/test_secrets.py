@@ -1,7 +1,5 @@
 """Secrets, ExternalSecrets and SealedSecrets are read from the API."""
 
-from __future__ import annotations
-
 from base64 import b64decode, b64encode
 from datetime import UTC, datetime, timedelta
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Credentials of requests are known before they are sent, and settings are not taken for credentials."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 
 import pytest

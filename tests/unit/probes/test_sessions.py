@@ -1,7 +1,5 @@
 """Large requests and idle connections, on a real TLS server."""
 
-from __future__ import annotations
-
 import socket
 from collections.abc import Callable
 from pathlib import Path

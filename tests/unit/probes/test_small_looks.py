@@ -1,7 +1,5 @@
 """The small probes that the specification's own steps brought with them."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Sequence
 from dataclasses import dataclass, field

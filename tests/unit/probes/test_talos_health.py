@@ -1,7 +1,5 @@
 """The output of `talosctl health` in the shapes that a test with the real one cannot cause at will."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.probes.nodes.talos_health import Health, parse

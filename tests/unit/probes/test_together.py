@@ -1,7 +1,5 @@
 """Several places at once."""
 
-from __future__ import annotations
-
 from threading import Barrier
 
 import pytest

@@ -1,7 +1,5 @@
 """Answers of Vault's API, recorded from OpenBao 2.7, and malformed ones."""
 
-from __future__ import annotations
-
 import contextlib
 import socket
 import ssl

@@ -1,7 +1,5 @@
 """Websites, their certificates and volumes: with loopback servers, and with the documented answers of an API."""
 
-from __future__ import annotations
-
 import json
 import socket
 from base64 import b64encode

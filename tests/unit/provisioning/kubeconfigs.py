@@ -1,7 +1,5 @@
 """Kubeconfigs, and an API server that repeats the credentials that it refuses."""
 
-from __future__ import annotations
-
 import http.server
 import json
 import threading

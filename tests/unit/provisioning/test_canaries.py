@@ -1,7 +1,5 @@
 """Either copy of a canary's record is enough to keep the canary from being created again."""
 
-from __future__ import annotations
-
 import shutil
 from dataclasses import replace
 

@@ -1,7 +1,5 @@
 """The units of Flux' Kustomizations, and the repository that they come from."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """What prevents a lab, on made-up machines."""
 
-from __future__ import annotations
-
 import ast
 import sys
 from collections.abc import Mapping

@@ -1,7 +1,5 @@
 """The redactor knows each credential of a kubeconfig before the API server does."""
 
-from __future__ import annotations
-
 import base64
 import tempfile
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A command that needs a running lab says that there is none, and builds nothing."""
 
-from __future__ import annotations
-
 import os
 import signal
 import sys

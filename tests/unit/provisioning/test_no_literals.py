@@ -1,7 +1,5 @@
 """No manifest of the lab contains a literal secret: values are generated, and filled in when it is rendered."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """`clusterspec proxmox`, against a stand-in whose answers follow Proxmox' source (see the module under test)."""
 
-from __future__ import annotations
-
 import json
 import re
 from collections.abc import Iterator

@@ -1,7 +1,5 @@
 """A purge removes only what the cache has made, wherever a variable puts the cache. All folders here are temporary."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 

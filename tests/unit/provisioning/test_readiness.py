@@ -1,7 +1,5 @@
 """cert-manager's condition Ready counts only for the current generation of an object."""
 
-from __future__ import annotations
-
 from typing import Any
 
 import pytest

@@ -1,7 +1,5 @@
 """Which destroy plans may be applied: mutations of one that a real tool made for the layers in tests/rebuild/owner."""
 
-from __future__ import annotations
-
 import copy
 import json
 import random

@@ -1,7 +1,5 @@
 """The event streams of several layers that one procedure applies."""
 
-from __future__ import annotations
-
 import json
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """What a person reads who watches a rehearsal, and finds afterwards."""
 
-from __future__ import annotations
-
 import argparse
 import signal
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The workloads that a changed Secret or ConfigMap restarts."""
 
-from __future__ import annotations
-
 import runpy
 from typing import Any
 

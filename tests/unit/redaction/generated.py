@@ -1,7 +1,5 @@
 """Generates secrets and the forms in which pages write them, and finds them again without the redaction code."""
 
-from __future__ import annotations
-
 import html
 import json
 import re

@@ -1,7 +1,5 @@
 """A known secret is replaced in every form, with no remainder, and ordinary text stays."""
 
-from __future__ import annotations
-
 import base64
 from random import Random
 

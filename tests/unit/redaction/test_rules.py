@@ -1,7 +1,5 @@
 """Tables for the patterns of unknown secrets, for what counts as public, and for archives and traces."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import io

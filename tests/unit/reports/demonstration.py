@@ -1,7 +1,5 @@
 """The run of the pictures: everything that the page can show, with evidence and history."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 from typing import Any

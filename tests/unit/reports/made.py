@@ -1,7 +1,5 @@
 """A made run with every verdict, hostile strings on request, and helpers that build small runs."""
 
-from __future__ import annotations
-
 import json
 import struct
 import zlib

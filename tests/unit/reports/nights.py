@@ -6,8 +6,6 @@
 Then `python -m reports OUT` writes the pages.
 """
 
-from __future__ import annotations
-
 import random
 import sys
 from collections.abc import Iterator, Mapping

@@ -6,8 +6,6 @@
 Exit status 1 if a rule is violated.
 """
 
-from __future__ import annotations
-
 import argparse
 import shutil
 import sys

@@ -6,8 +6,6 @@ A record of a real run replaces it as soon as ``seven_faults.tar.xz`` is beside 
 evidence that ends in ``facts.json``.
 """
 
-from __future__ import annotations
-
 import json
 import re
 import sys

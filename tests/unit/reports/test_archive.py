@@ -1,7 +1,5 @@
 """Verdicts are kept for 400 runs, evidence for the last 20 and wherever a scenario turned red."""
 
-from __future__ import annotations
-
 import contextlib
 import shutil
 import sqlite3

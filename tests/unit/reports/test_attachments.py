@@ -1,7 +1,5 @@
 """Evidence is bounded, redacted, and honest about what is missing."""
 
-from __future__ import annotations
-
 import io
 import json
 import zipfile

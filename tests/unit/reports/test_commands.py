@@ -1,7 +1,5 @@
 """What changed, and why, in the terminal."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from pathlib import Path
 

@@ -1,7 +1,5 @@
 """results.json and junit.xml agree with the judge."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The first screen of the HTML report, its screenshots, and text in backticks."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Many clusters on one page: red and silent ones first, each with its history and its cause."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

@@ -1,7 +1,5 @@
 """The index of the saved runs holds what their results.json say, and can always be made anew."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import sqlite3

@@ -1,7 +1,5 @@
 """The truth table of the judge: what is red, what is not, and that each reason is a sentence."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 import pytest

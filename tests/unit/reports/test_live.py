@@ -1,7 +1,5 @@
 """The page of a run that has not ended: what it says, where it is written, and what a browser makes of it."""
 
-from __future__ import annotations
-
 import errno
 import json
 import os

@@ -1,7 +1,5 @@
 """``python -m reports`` judges and renders a saved run again."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from pathlib import Path

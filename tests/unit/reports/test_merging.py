@@ -1,7 +1,5 @@
 """Several runs become one, which is what one run would have recorded."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

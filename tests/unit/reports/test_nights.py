@@ -1,7 +1,5 @@
 """The page with a history of 90 nights: health at a glance on the first screen, and small."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from pathlib import Path
 

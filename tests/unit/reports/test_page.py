@@ -1,7 +1,5 @@
 """The page: whole, safe, navigable without scripts, and quick with two thousand scenarios."""
 
-from __future__ import annotations
-
 import itertools
 import re
 import time

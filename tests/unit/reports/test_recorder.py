@@ -1,7 +1,5 @@
 """The record while it is written: whole at every moment, redacted, and ready for what comes after a kill."""
 
-from __future__ import annotations
-
 import errno
 import hashlib
 import io

@@ -1,7 +1,5 @@
 """Secrets do not get out: known values in every encoding, shapes that secrets have, and files at last."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import html

@@ -1,7 +1,5 @@
 """From what scenarios needed follow the least roles for a profile, and for nothing else."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from pathlib import Path
 from typing import Any

@@ -1,7 +1,5 @@
 """A run with seven faults at once: the page begins with seven causes, and each red scenario is under one of them."""
 
-from __future__ import annotations
-
 from pathlib import Path
 
 import pytest

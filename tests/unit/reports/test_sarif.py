@@ -1,7 +1,5 @@
 """Findings for other programs, and the graph."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 
 from clusterspec.reports import graphs, sarif

@@ -1,7 +1,5 @@
 """The specification of one cluster has the values that its steps used, or else the words of the feature."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import replace
 from pathlib import Path

@@ -1,7 +1,5 @@
 """The pages for readers without access to the reports say whether it works, and nothing else."""
 
-from __future__ import annotations
-
 import re
 from pathlib import Path
 from xml.etree import ElementTree as ET

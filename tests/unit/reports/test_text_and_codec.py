@@ -1,7 +1,5 @@
 """Text, numbers, and records as JSON."""
 
-from __future__ import annotations
-
 import json
 import math
 from datetime import UTC, datetime, timedelta, timezone

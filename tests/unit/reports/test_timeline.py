@@ -1,7 +1,5 @@
 """The geometry of a build timeline."""
 
-from __future__ import annotations
-
 from clusterspec.reports.model import Phase
 from clusterspec.reports.timeline import lay_out_builds
 from tests.unit.reports.made import UNITS, at, phases

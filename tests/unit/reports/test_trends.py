@@ -1,7 +1,5 @@
 """Regressed or flapping: Fisher's exact test, with the values that textbooks and R give."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.reports.model import Verdict

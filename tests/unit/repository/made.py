@@ -1,7 +1,5 @@
 """Small repositories, made from a dictionary of files."""
 
-from __future__ import annotations
-
 import textwrap
 from collections.abc import Mapping
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Reworded messages keep the digests that earlier releases wrote to baselines."""
 
-from __future__ import annotations
-
 import ast
 import hashlib
 import json

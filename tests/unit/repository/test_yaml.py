@@ -1,7 +1,5 @@
 """YAML with lines."""
 
-from __future__ import annotations
-
 from clusterspec.repository.reading import yamls
 from clusterspec.repository.values import find_line, get, walk_values
 

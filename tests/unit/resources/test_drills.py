@@ -1,7 +1,5 @@
 """The Jobs of restore drills, derived from the platform's objects."""
 
-from __future__ import annotations
-
 import copy
 import json
 from types import SimpleNamespace

@@ -1,7 +1,5 @@
 """Secrets in Vault and zones on the DNS server are created under unique names, and removed."""
 
-from __future__ import annotations
-
 import json
 from types import SimpleNamespace
 from typing import Any

@@ -1,7 +1,5 @@
 """git must not stream the large push: some versions of libcurl deadlock at the end of the stream."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from unittest.mock import Mock
 

@@ -1,7 +1,5 @@
 """A Lease shows runs on other machines that this one lives."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from typing import Any
 

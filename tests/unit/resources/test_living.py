@@ -1,7 +1,5 @@
 """The remains of a killed process are found and removed."""
 
-from __future__ import annotations
-
 import os
 from pathlib import Path
 from typing import IO

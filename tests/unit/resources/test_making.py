@@ -1,7 +1,5 @@
 """Everything that was created is removed after any error, and nothing else."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.probes.outcomes import CannotObserve

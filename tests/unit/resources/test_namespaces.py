@@ -1,7 +1,5 @@
 """A scenario's own namespace, on an API that only records its requests."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from typing import Any
 

@@ -1,7 +1,5 @@
 """Users are created, changed and removed with their accounts, and their passwords are never written."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any

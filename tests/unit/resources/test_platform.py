@@ -1,7 +1,5 @@
 """Temporary changes of the platform (sealed servers, machines without power, killed pods), and small makers."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from datetime import UTC, datetime
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Names of things, and which existing ones an ended run left."""
 
-from __future__ import annotations
-
 import re
 
 from clusterspec.resources.run import RunIdentity

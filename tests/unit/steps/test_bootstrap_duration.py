@@ -1,7 +1,5 @@
 """The bootstrap duration is a benchmark unless the inventory sets a limit."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 from typing import Any

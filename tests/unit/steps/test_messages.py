@@ -1,7 +1,5 @@
 """Assertion messages name their subject and contain no Python syntax."""
 
-from __future__ import annotations
-
 import pytest
 
 from clusterspec.steps.vocabulary.messages import describe_mismatch, describe_set_mismatch, format_value

@@ -1,7 +1,5 @@
 """What the sentences about websites, Services and nodes accept, and what they do not."""
 
-from __future__ import annotations
-
 import threading
 from dataclasses import replace
 from datetime import UTC, datetime

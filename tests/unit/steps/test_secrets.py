@@ -1,7 +1,5 @@
 """What the sentences about Vault accept, and what they do not."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 

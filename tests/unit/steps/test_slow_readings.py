@@ -1,7 +1,5 @@
 """One slow reading on a busy workstation is no failure of the cluster."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
 from types import SimpleNamespace
 from typing import Any

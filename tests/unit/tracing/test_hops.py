@@ -1,7 +1,5 @@
 """A request is followed to the first hop that fails, with real servers on loopback as VPS and VIP."""
 
-from __future__ import annotations
-
 import json
 import threading
 from dataclasses import dataclass, replace

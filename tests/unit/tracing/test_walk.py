@@ -1,7 +1,5 @@
 """From the step that failed to its causes, in applications that no known issue has heard of."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from datetime import UTC, datetime
 

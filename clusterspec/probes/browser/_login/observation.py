@@ -1,7 +1,5 @@
 """The facts from which a login chooses its actions and its verdict. They can be recorded and replayed."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 
 from clusterspec.probes.browser._content import Content

@@ -1,7 +1,5 @@
 """Track the state of one login, and determine which stage of the login a page belongs to."""
 
-from __future__ import annotations
-
 import re
 from copy import copy
 from http import HTTPStatus

@@ -1,7 +1,5 @@
 """The parameters and the possible outcomes of a login."""
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from dataclasses import dataclass, field
 

@@ -1,7 +1,5 @@
 """Render a remote chart whose archive is on this machine, so that its CRDs and references need not be guessed."""
 
-from __future__ import annotations
-
 import contextlib
 import json
 import os

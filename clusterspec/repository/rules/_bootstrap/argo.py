@@ -5,8 +5,6 @@ starts when the previous one is healthy. A child Application counts as healthy a
 for Applications is configured.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator

@@ -1,7 +1,5 @@
 """Decide which API groups need a CRD, and where those CRDs may come from."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from typing import Any

@@ -3,8 +3,6 @@
 A cut is a step and the needs that were removed from it to break one cycle.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 

@@ -5,8 +5,6 @@ remove a link such as ``dependsOn``, move the Secret to the Deployment's stage, 
 stage, or move the Deployment to a new Kustomization (a "split"). Each lists the needs that the graph would then have.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass, replace
 

@@ -5,8 +5,6 @@ helmfile's hooks and templates are not evaluated. A templated chart or values fi
 release of the same name with which the controller later takes over.
 """
 
-from __future__ import annotations
-
 import graphlib
 import re
 from collections.abc import Iterator

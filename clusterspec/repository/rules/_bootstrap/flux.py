@@ -4,8 +4,6 @@ The behaviour follows fluxcd/pkg (ssa, ApplyAllStaged): a Kustomization applies 
 dry-runs all other objects, and applies none of them if one is rejected.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Mapping
 

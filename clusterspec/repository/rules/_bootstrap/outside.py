@@ -1,7 +1,5 @@
 """Find evidence that an object exists before Flux or Argo CD starts, so that nothing has to wait for it."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection
 from functools import cached_property

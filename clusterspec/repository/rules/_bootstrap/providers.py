@@ -8,8 +8,6 @@ A reference counts only if a known object provides the target. Any other possibl
 mentions it, is an additional option. Other unread input changes nothing, so it cannot hide a deadlock.
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterable, Iterator, Sequence

@@ -1,7 +1,5 @@
 """List what an object or Helm release needs in order to become ready, and what it creates for others."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterator
 from typing import Any

@@ -1,7 +1,5 @@
 """The result of simulating a bootstrap, with the queries that the ordering rules and the report need."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import cached_property

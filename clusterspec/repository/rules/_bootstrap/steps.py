@@ -7,8 +7,6 @@ For example, ``apps`` has ``dependsOn: [infra]``, so its ``started`` step needs 
 ``infra`` waits for a Deployment whose Secret is applied by ``apps``, neither step ever happens.
 """
 
-from __future__ import annotations
-
 from collections import defaultdict
 from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field

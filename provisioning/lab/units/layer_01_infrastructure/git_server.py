@@ -3,10 +3,7 @@
 The operator may push; Flux' deploy key may only fetch this one repository.
 """
 
-from __future__ import annotations
-
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 import yaml
@@ -14,10 +11,7 @@ import yaml
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import REPOSITORY
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
 
 HOST, BRANCH = "parent", "main"
 SYNC_MANIFEST = REPOSITORY / "k8s/flux-system/gotk-sync.yaml"

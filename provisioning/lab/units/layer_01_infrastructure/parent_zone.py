@@ -1,25 +1,19 @@
 """The parent DNS zones: the root, the top-level domain and the owner's domain, which delegates to the VPS."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Mapping
 from urllib.parse import urlsplit
 
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     alert_receiver,
     backup_store,
     chart_repository,
     git_server,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 SERVER = "ns.parent.example."
 """The DNS server of all these zones."""

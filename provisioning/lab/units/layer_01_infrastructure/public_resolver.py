@@ -1,18 +1,13 @@
 """The resolver of the public internet, which resolves names from the root zone."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import parent_zone
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 HOST = "internet"
 

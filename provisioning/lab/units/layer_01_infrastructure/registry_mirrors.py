@@ -3,15 +3,9 @@
 containerd reads this configuration on every pull, and uses the upstream registry until the mirror is running.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme, upstream_registry
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 PREFIX = "/docker-hub-proxy"
 """The path in the platform's registry that serves the Docker Hub pull-through cache."""

@@ -1,10 +1,7 @@
 """A substitute for public registries such as Docker Hub, with images that the cluster has not pulled yet."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.web import http
@@ -15,10 +12,7 @@ from clusterspec.provisioning.lab import certificates
 from clusterspec.provisioning.lab.artifacts import system
 from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 from clusterspec.provisioning.lab.images import published
-from clusterspec.provisioning.lab.lab import require_section
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.lab import Lab, require_section
 
 HOST = "internet"
 FOLDER = "/var/lib/registry"

@@ -1,13 +1,12 @@
 """Install Flux, which applies the platform's repository. Ready when the root Kustomization is applied."""
 
-from __future__ import annotations
-
+from collections.abc import Mapping
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import kustomization, rollout, settings
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.units.layer_02_services import repository
@@ -16,11 +15,6 @@ from clusterspec.provisioning.lab.units.layer_02_services.flux_definitions impor
     SIMULATED_CONTROLLER,
 )
 from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 ROOT_KUSTOMIZATION = "flux-system"
 """The name of the namespace, the GitRepository, the root Kustomization and the Secret with the deploy key."""

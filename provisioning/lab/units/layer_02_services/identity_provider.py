@@ -1,17 +1,10 @@
 """Access to the identity provider, Keycloak."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from clusterspec.inventory import Identity
 from clusterspec.provisioning.identity.administration import realm_of
 from clusterspec.provisioning.identity.keycloak import Keycloak
-from clusterspec.provisioning.lab.lab import require_section
+from clusterspec.provisioning.lab.lab import Lab, require_section
 from clusterspec.provisioning.lab.units import credentials, publishing
-
-if TYPE_CHECKING:
-    from clusterspec.inventory import Identity
-    from clusterspec.provisioning.lab.lab import Lab
 
 SERVICE, ADMINISTRATOR = "identity", "identity-admin"
 """The name of the Service and the Ingress, and of the Secret with the administrator's password."""

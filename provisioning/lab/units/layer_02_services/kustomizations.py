@@ -4,19 +4,13 @@
 to the identity provider.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+from collections.abc import Callable, Mapping
 
 from clusterspec.probes.kubernetes import node_metrics
 from clusterspec.probes.web import http
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import _first_repository, first_run, kustomization, publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import registry_mirrors
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 def nodes_without_metrics(lab: Lab) -> tuple[str, ...]:

@@ -4,20 +4,14 @@ As with the Flux Terraform provider, uninstalling Flux removes its manifests in 
 checkout falls behind.
 """
 
-from __future__ import annotations
-
+from pathlib import Path
 from tempfile import TemporaryDirectory
-from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.state import atomic
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 _FLUX = "k8s/flux-system"
 _BRANCH = f"refs/heads/{git_server.BRANCH}"

@@ -1,17 +1,11 @@
 """The webhook that notifies the Flux Receiver of each push to the Git server."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import publishing
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme, git_server
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 _SERVICE = "flux-receiver"
 _RECEIVER = "/apis/notification.toolkit.fluxcd.io/v1/namespaces/flux-system/receivers/git-server"

@@ -1,20 +1,15 @@
 """Wait until browsers and applications can reach the identity provider at its public hostname."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.jsonobjects import parse_json_object
+from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import publishing
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import NamespaceVantage
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 def readiness_problems(lab: Lab) -> tuple[str, ...]:

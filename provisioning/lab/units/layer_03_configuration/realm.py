@@ -3,9 +3,8 @@
 Every bootstrap applies the whole configuration through Keycloak's admin API.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from collections.abc import Mapping
+from typing import Any
 
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.identity.keycloak_flows import (
@@ -13,12 +12,8 @@ from clusterspec.provisioning.identity.keycloak_flows import (
     make_restricted_flow,
     put_browser_flow,
 )
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.provisioning.lab.lab import Lab
 
 GROUPS: Mapping[str, Any] = {
     "name": "groups",

@@ -1,18 +1,14 @@
 """Register an OIDC client for each application (relying party), with its client secret from Vault."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlsplit
 
+from clusterspec.inventory import RelyingParty
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials, outputs
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
-
-if TYPE_CHECKING:
-    from clusterspec.inventory import RelyingParty
-    from clusterspec.provisioning.lab.lab import Lab
-    from clusterspec.provisioning.secret import Secret
+from clusterspec.provisioning.secret import Secret
 
 CLIENTS_SECRET = "identity-clients"  # noqa: S105 - not a secret
 """The Secret with the client secret of each relying party, copied from Vault."""

@@ -1,12 +1,11 @@
 """Configure Vault's OIDC auth method. Every SSO user can log in, and one group gets the admin policy."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials, login_start
 from clusterspec.provisioning.lab.units.layer_02_services import (
     identity_provider,
@@ -14,10 +13,7 @@ from clusterspec.provisioning.lab.units.layer_02_services import (
     vault_api,
     vault_configuration,
 )
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
-    from clusterspec.provisioning.lab.units.layer_02_services.vault_api import Vault
+from clusterspec.provisioning.lab.units.layer_02_services.vault_api import Vault
 
 PARTY, MOUNT, SECRET = "vault", "oidc", "vault-oauth-client-secret"
 _LIFETIMES = {"default_lease_ttl": "1h", "max_lease_ttl": "24h"}

@@ -1,19 +1,14 @@
 """Use the lab's platform checkout as the inventory's `[repository]`, where scenarios run the lab's programs."""
 
-from __future__ import annotations
-
 import sys
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
+from clusterspec.inventory import Strict
 from clusterspec.inventory.services import Repository
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import require_section
-
-if TYPE_CHECKING:
-    from clusterspec.inventory import Strict
-    from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.lab import Lab, require_section
 
 FOLDER = "platform"
 _PROGRAMS = "programs"

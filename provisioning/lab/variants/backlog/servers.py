@@ -1,19 +1,14 @@
 """Helpers with which the `backlog` lab variant configures the DNS servers and the proxy outside the cluster."""
 
-from __future__ import annotations
-
 import contextlib
 import sqlite3
 from collections.abc import Iterable, Mapping
-from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.lab import supervisor
 from clusterspec.provisioning.lab.artifacts import system
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import parent_zone, vps_name_server, vps_proxy
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 Record = tuple[str, str, str]
 """Name, type and content; names have no final dot."""

@@ -1,20 +1,15 @@
 """SSO: the passwords, the realm with a client for each oauth2-proxy, and the test account."""
 
-from __future__ import annotations
-
 import secrets
-from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.identity.administration import Person, realm_of
 from clusterspec.provisioning.identity.keycloak import Keycloak
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials, outputs, publishing
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
 from clusterspec.provisioning.lab.variants.gateway import gateways
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 TEST_ACCOUNT = "tester"
 _PROVIDER_NAMESPACE, _APPLICATION_NAMESPACE = "accounts", "members"

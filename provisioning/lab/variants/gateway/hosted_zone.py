@@ -1,26 +1,20 @@
 """The zone at a DNS provider, which the cluster changes only for ACME DNS-01 challenges."""
 
-from __future__ import annotations
-
 import contextlib
 import sqlite3
+from collections.abc import Iterator
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.nameservers import dns
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab.artifacts import system
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import parent_zone
 from clusterspec.provisioning.lab.units.layer_01_infrastructure.vps_name_server import SCHEMA
 from clusterspec.provisioning.lab.variants.gateway import layout
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from clusterspec.provisioning.lab.lab import Lab
-    from clusterspec.provisioning.secret import Secret
+from clusterspec.provisioning.secret import Secret
 
 SITES = {"public": ("www", "id", "auth", "notes", "photos", "status"), "internal": ("metrics", "nas")}
 """The subdomains of the websites, by their Gateway. The repository has their routes."""

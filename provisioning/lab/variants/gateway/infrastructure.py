@@ -1,13 +1,12 @@
 """The default lab's units that the `gateway` variant reuses: machines, Kubernetes, the internet and Flux."""
 
-from __future__ import annotations
-
 import json
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
+from clusterspec.provisioning.graph import Unit
 from clusterspec.provisioning.lab.images.definitions import REGISTRY
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_00_persistent_auth import operator_identity
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
     acme,
@@ -35,10 +34,6 @@ from clusterspec.provisioning.lab.units.layer_01_infrastructure import (
 from clusterspec.provisioning.lab.units.layer_02_services import flux, flux_definitions, repository
 from clusterspec.provisioning.lab.units.layer_02_services.platform_secrets import read_base64
 from clusterspec.provisioning.lab.variants.gateway import layout
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.graph import Unit
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 def settings(lab: Lab) -> dict[str, str]:

@@ -1,9 +1,6 @@
 """The topology of a home network: nodes and a workstation behind a router, and a few machines on the internet."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from clusterspec.inventory import Strict
 from clusterspec.provisioning.lab.topology import (
     GATEWAY_PUBLIC_IP,
     PUBLIC_CIDR,
@@ -13,9 +10,6 @@ from clusterspec.provisioning.lab.topology import (
     Route,
     Topology,
 )
-
-if TYPE_CHECKING:
-    from clusterspec.inventory import Strict
 
 # The hostnames of the home router and of the DNS hosting provider's server.
 ROUTER, DNS_PROVIDER = "router", "hoster"

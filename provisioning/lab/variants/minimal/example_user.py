@@ -1,16 +1,10 @@
 """Creates the SSO user with whom `make quickstart` runs examples/gitea."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.identity.administration import Person
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 _USERNAME = "alice"
 

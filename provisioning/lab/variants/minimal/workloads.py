@@ -1,26 +1,21 @@
 """Applies the platform's own manifests with kubectl, and creates the Secrets that Vault provides in the full lab."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import re
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 import yaml
 
 from clusterspec.jsonobjects import get_mapping
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials, login_start, rollout, settings
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import acme
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider, powerdns_api
 from clusterspec.provisioning.lab.units.layer_03_configuration import identity_published, relying_parties
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 _VARIABLE = re.compile(r"\$\{(\w+)\}")
 

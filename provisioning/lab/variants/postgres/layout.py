@@ -1,13 +1,7 @@
 """The topology of one isolated network: the nodes, the object store and a workstation."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
+from clusterspec.inventory import Strict
 from clusterspec.provisioning.lab.topology import Host, Network, Nic, Route, Topology
-
-if TYPE_CHECKING:
-    from clusterspec.inventory import Strict
 
 STORE, STORE_ADDRESS = "store", "192.168.44.20"
 

@@ -1,19 +1,14 @@
 """Run tailscaled on the control-plane nodes, which advertise a subnet route, and on the VPS, which accepts it."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
 
 from clusterspec.inventory.tailnet import HEADSCALE_CA_CREDENTIAL
 from clusterspec.probes.tailnet.client import NO_DAEMON, Client
 from clusterspec.probes.waiting import eventually
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.variants.tailnet import control
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 PROGRAM, INTERFACE, PORT = "tailscaled", "tailscale0", 41641
 STATE = "/var/lib/tailscale/tailscaled.state"

@@ -1,15 +1,13 @@
 """Run Headscale, the Tailscale control server, on the VPS with a relay, one user and an API key."""
 
-from __future__ import annotations
-
 import json
 from ipaddress import IPv4Network
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.inventory.tailnet import HEADSCALE_API_CREDENTIAL, HEADSCALE_CA_CREDENTIAL, Tailnet
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.tailnet.survey import Survey
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
@@ -17,11 +15,7 @@ from clusterspec.provisioning import tailnet
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import certificates, network
-from clusterspec.provisioning.lab.lab import require_section
-
-if TYPE_CHECKING:
-    from clusterspec.probes.tailnet.survey import Survey
-    from clusterspec.provisioning.lab.lab import Lab
+from clusterspec.provisioning.lab.lab import Lab, require_section
 
 HOST, PROGRAM = "vps", "headscale"
 USER, TAG = "owner", "tag:cluster-router"

@@ -1,7 +1,5 @@
 """One Chromium for the module, which trusts an authority of ours and no other."""
 
-from __future__ import annotations
-
 import shutil
 from collections.abc import Iterator
 from pathlib import Path

@@ -1,7 +1,5 @@
 """Run the action steps in Chromium without a cluster, and check each verdict and what a failure says."""
 
-from __future__ import annotations
-
 import json
 import os
 import subprocess

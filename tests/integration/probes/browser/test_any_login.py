@@ -3,8 +3,6 @@
 The providers are stand-ins. Each has the structure of the named product's pages, as its source makes them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Iterator, Mapping
 from pathlib import Path
 from urllib.parse import parse_qsl

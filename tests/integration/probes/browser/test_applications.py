@@ -1,7 +1,5 @@
 """Pages of applications as their sources make them, reduced to what is looked at: a no is no broken page."""
 
-from __future__ import annotations
-
 import json
 import time
 from collections.abc import Callable, Iterator, Mapping

@@ -1,7 +1,5 @@
 """Authentik's pages as its source makes them, reduced to what a person uses: stages with a shadow tree each."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator, Mapping
 from contextlib import contextmanager
 

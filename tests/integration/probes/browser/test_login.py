@@ -1,7 +1,5 @@
 """Logins in a browser: where the password is entered, and when a session has ended."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field

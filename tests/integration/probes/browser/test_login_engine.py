@@ -1,7 +1,5 @@
 """The login engine on simulated applications and providers, each with one behaviour of a real product."""
 
-from __future__ import annotations
-
 from base64 import b64encode
 from collections.abc import Callable, Iterator
 

@@ -1,7 +1,5 @@
 """The text steps find what Chromium displays."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 
 import pytest

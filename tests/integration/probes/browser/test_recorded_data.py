@@ -1,7 +1,5 @@
 """A clean-up removes the data of its own run, and no other."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Iterator
 from types import SimpleNamespace

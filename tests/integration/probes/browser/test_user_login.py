@@ -1,7 +1,5 @@
 """The login of the step library on simulated providers: two-page forms, consent, and the layouts of TOTP fields."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
 from urllib.parse import parse_qsl
 

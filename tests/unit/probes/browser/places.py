@@ -1,7 +1,5 @@
 """A place from which every host of a small world is a port of loopback, and the web servers behind them."""
 
-from __future__ import annotations
-
 import socket
 import ssl
 from collections.abc import Callable, Iterator, Mapping, Sequence

@@ -1,7 +1,5 @@
 """One-time codes, and the recognition of secrets in cookies and web storage."""
 
-from __future__ import annotations
-
 from pathlib import Path
 from types import SimpleNamespace
 

@@ -1,20 +1,13 @@
 """Give the DNS server on the VPS its own zone, and an API that is reachable only from the tailnet."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import network
-from clusterspec.provisioning.lab.lab import require_section
+from clusterspec.provisioning.lab.lab import Lab, require_section
 from clusterspec.provisioning.lab.units import outputs
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import vps_name_server
 from clusterspec.provisioning.lab.variants.backlog import servers
 from clusterspec.provisioning.lab.variants.backlog.hosted_zone import provider
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

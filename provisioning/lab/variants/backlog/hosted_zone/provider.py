@@ -1,19 +1,14 @@
 """Move the parent zone into a database and enable the PowerDNS API, as a substitute for Route 53."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable
-from typing import TYPE_CHECKING
 
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
 from clusterspec.provisioning.lab import topology
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import outputs
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import parent_zone
 from clusterspec.provisioning.lab.variants.backlog import servers
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 _OTHER_ZONES = "/etc/powerdns/other_zones.conf"
 

@@ -1,17 +1,11 @@
 """The OIDC client for oauth2-proxy, and its Secrets."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.inventory import RelyingParty
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units import credentials, outputs
 from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
 from clusterspec.provisioning.lab.units.layer_03_configuration import relying_parties
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 _NAME = "login"
 

@@ -1,17 +1,11 @@
 """Configure the command that lists the volumes on the hypervisor."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TYPE_CHECKING
+from pathlib import Path
 
+from clusterspec.inventory import Strict
 from clusterspec.provisioning.lab.lab import require_section
 from clusterspec.provisioning.lab.variants.backlog import checkout
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.inventory import Strict
 
 
 def completed(inventory: Strict, workspace: Path) -> Strict:

@@ -1,14 +1,8 @@
 """Pull the Flux manifests into the checkout. The pre-commit hook needs them to render the root Kustomization."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.variants.backlog import checkout
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

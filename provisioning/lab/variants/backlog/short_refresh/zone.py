@@ -1,19 +1,12 @@
 """A second DNS zone with a short SOA refresh interval, which the VPS also serves as a secondary."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.nameservers import dns
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import require_section
+from clusterspec.provisioning.lab.lab import Lab, require_section
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import vps_name_server
 from clusterspec.provisioning.lab.units.layer_02_services import powerdns_api, zone
 from clusterspec.provisioning.lab.variants.backlog import servers
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 REFRESH, RETRY = 300, 60
 

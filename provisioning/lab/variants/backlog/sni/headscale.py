@@ -1,17 +1,11 @@
 """Run Headscale on loopback behind the SNI proxy on the VPS, or reuse the `tailnet` variant's Headscale."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.web import http
 from clusterspec.provisioning.gates import Gate
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.units.layer_01_infrastructure.vps_proxy import HOST
 from clusterspec.provisioning.lab.variants.backlog import programs, servers
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 ADDRESS = "127.0.0.1:8443"
 

@@ -1,20 +1,14 @@
 """Apply the Terraform root module that creates tailnet pre-auth keys, against Headscale on the VPS."""
 
-from __future__ import annotations
-
 import hashlib
 import json
 import shlex
-from typing import TYPE_CHECKING
+from pathlib import Path
 
+from clusterspec.inventory import Strict
 from clusterspec.provisioning.graph import Layer, Unit
+from clusterspec.provisioning.lab.lab import Lab
 from clusterspec.provisioning.lab.variants.backlog import checkout
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.inventory import Strict
-    from clusterspec.provisioning.lab.lab import Lab
 
 ROOT = "terraform/tailnet-keys"
 USER = "machines"

@@ -1,15 +1,9 @@
 """Configure the command that runs TFLint."""
 
-from __future__ import annotations
+from pathlib import Path
 
-from typing import TYPE_CHECKING
-
+from clusterspec.inventory import Strict
 from clusterspec.provisioning.lab.variants.backlog import checkout
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.inventory import Strict
 
 
 def completed(inventory: Strict, _workspace: Path) -> Strict:

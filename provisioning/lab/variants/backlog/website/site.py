@@ -1,21 +1,15 @@
 """Set up the website's dependencies outside the cluster."""
 
-from __future__ import annotations
-
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.provisioning import git_repository
 from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab.lab import require_section
+from clusterspec.provisioning.lab.lab import Lab, require_section
 from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
 from clusterspec.provisioning.lab.variants.backlog import servers
 from clusterspec.provisioning.lab.variants.backlog.hosted_zone import provider
-
-if TYPE_CHECKING:
-    from clusterspec.provisioning.lab.lab import Lab
 
 PAGES = Path(__file__).with_name("pages")
 
