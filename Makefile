@@ -187,8 +187,12 @@ lock: setup ## pin the dependencies of pyproject.toml in requirements.lock; UPGR
 setup: ## create the Python environment; as root, also build the lab's Debian system
 	@./setup.sh $(PYTHON) $(VENV) $(if $(filter setup,$(MAKECMDGOALS)),,python)
 
-setup-image setup-minimal setup-test setup-unit:
+setup-image setup-minimal setup-test:
 	@./setup.sh $(PYTHON) $(VENV) $(@:setup-%=%)
+
+# Another CPU compiles the package meanwhile; pytest would do that on one CPU, before it starts its workers.
+setup-unit:
+	@$(PYTHON) -m compileall -q clusterspec >/dev/null 2>&1 & trap wait EXIT; ./setup.sh $(PYTHON) $(VENV) unit
 
 # Other targets build the lab's Debian system beside the rest of its artifacts, which saves a minute.
 setup-lab: ## check that this machine can run the lab, then build its Debian system in the cache
