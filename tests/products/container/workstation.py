@@ -11,6 +11,8 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+import pytest
+
 from clusterspec import paths
 from clusterspec.provisioning.lab.artifacts import build, conda
 from clusterspec.provisioning.lab.artifacts.__main__ import _TOOLS
@@ -94,10 +96,23 @@ class Workstation:
         (store / ".locks").mkdir(parents=True, exist_ok=True)
         for entry in _list_cache_entries(variants):
             if not (store / entry.name).exists():
-                subprocess.run(["cp", "--archive", "--link", entry, store], check=True)
+                _link_from_cache(entry, store)
                 # This file is rewritten in place, so it must be a copy.
                 for marker in (entry.parent / ".locks").glob(f"{entry.name}.verified"):
                     shutil.copy(marker, store / ".locks")
+
+
+def _link_from_cache(source: Path, target: Path) -> None:
+    """Copy a folder as hard links. Real copies of the artifacts would double the disk space that the tests need."""
+    command = ["cp", "--archive", "--link", source, target]
+    process = subprocess.run(command, capture_output=True, text=True, check=False)
+    if process.returncode != 0:
+        # cp repeats the cause for every file.
+        cause = process.stderr.partition("\n")[0]
+        pytest.fail(
+            f"{cause}\nTMPDIR must be on the same mount as the lab's cache, and every user must be able to enter it.",
+            pytrace=False,
+        )
 
 
 def _list_cache_entries(variants: Sequence[str]) -> list[Path]:
@@ -131,7 +146,7 @@ def start_workstation(client: str) -> Iterator[Workstation]:
             (folder / part).mkdir()
         for program in _HOST_PROGRAMS.split():
             (folder / "bin" / program).symlink_to(shutil.which(program, path="/usr/bin:/bin"))
-        subprocess.run(["cp", "--archive", "--link", system, folder / "system"], check=True)
+        _link_from_cache(system, folder / "system")
         engine.install_client(folder / "bin" / client, folder / "system")
         if client == "podman":
             _configure_podman(folder / "upper")
