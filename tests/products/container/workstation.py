@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import errno
 import os
 import shutil
 import subprocess
@@ -109,10 +110,9 @@ def _link_from_cache(source: Path, target: Path) -> None:
     if process.returncode != 0:
         # cp repeats the cause for every file.
         cause = process.stderr.partition("\n")[0]
-        pytest.fail(
-            f"{cause}\nTMPDIR must be on the same mount as the lab's cache, and every user must be able to enter it.",
-            pytrace=False,
-        )
+        if os.strerror(errno.EXDEV) in cause:
+            cause += "\nSet TMPDIR to a directory on the cache's mount that every user can enter."
+        pytest.fail(cause, pytrace=False)
 
 
 def _list_cache_entries(variants: Sequence[str]) -> list[Path]:
