@@ -31,9 +31,6 @@ jobs:
           python-version: "3.15"
       - name: Check style, types and the layers of packages
         run: make lint PYTHON=python
-      - name: Check that released names and steps still work # `make test` covers the stored files
-        if: ${{ !cancelled() }}
-        run: .venv/bin/python -m pytest -q tests/architecture/test_former_*.py tests/architecture/test_public_names.py
   quickstart:
     runs-on: ubuntu-24.04
     timeout-minutes: 45
