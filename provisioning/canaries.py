@@ -24,7 +24,7 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.settings.recorded import CANARY_PREFIX
 from clusterspec.state.formats import Document, Format, Newer, Unreadable
 
-FORMAT = Format("canary record", indented=True, private=True)
+FORMAT = Format("canary record", indented=True)
 _CONFIG_MAPS = "/api/v1/namespaces/default/configmaps"
 _DATA_KEY = "record.json"
 # The run label keeps the records out of the comparison of two bootstraps.

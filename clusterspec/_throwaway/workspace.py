@@ -18,7 +18,7 @@ from clusterspec.redaction.redactor import Redactor
 from clusterspec.state.formats import Format, Unreadable
 from clusterspec.state.locks import lock_exclusively
 
-FORMAT = Format("journal of a throwaway cluster", private=True)
+FORMAT = Format("journal of a throwaway cluster")
 NAME_PREFIX = "clusterspec-"
 ENGINE_VARIABLES = (
     *("DOCKER_HOST", "DOCKER_CONTEXT", "DOCKER_CONFIG", "DOCKER_CERT_PATH", "DOCKER_TLS_VERIFY"),

@@ -164,7 +164,7 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
         return replace(scenario, subject=job.application or scenario.subject).format_feature(lines)
 
     def save(lines: Sequence[str]) -> None:
-        atomic.write(file, format_feature(lines).encode())
+        atomic.save(file, format_feature(lines).encode())
 
     notice = (
         "The recording will not be replayed."
@@ -224,7 +224,7 @@ def _store_file(roots: Sequence[Path], scenario_id: str, name: str, data: bytes)
         for path in (f"files/{name}", f"files/{scenario_id}/{name}"):
             if not os.path.lexists(existing := roots[0] / path) or existing.read_bytes() == data:
                 for root in roots:
-                    atomic.write(root / path, data)
+                    atomic.save(root / path, data)
                 return path
     return ""
 

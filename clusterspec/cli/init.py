@@ -16,6 +16,7 @@ from typing import TYPE_CHECKING
 from clusterspec import paths, suites, userfiles
 from clusterspec.cli import _throwaway_draft, parsing
 from clusterspec.cli.output import CommandResult, Failure, Status
+from clusterspec.state import atomic
 
 if TYPE_CHECKING:
     from clusterspec.discovery.draft import Draft
@@ -436,8 +437,7 @@ def _extend_gitignore(folder: Path, names: list[str]) -> bool:
     patterns = (re.sub(r"[][*?\\]", r"\\\g<0>", name).encode() for name in names)
     existing_patterns = {line.lstrip(b"!/") for line in content.splitlines()}
     if missing := b"".join(b"/%s\n" % pattern for pattern in patterns if pattern not in existing_patterns):
-        with gitignore.open("ab") as opened:
-            opened.write(missing if content.endswith(b"\n") else b"\n" + missing)
+        atomic.save(gitignore, content + (missing if content.endswith(b"\n") else b"\n" + missing))
     return bool(missing)
 
 
@@ -469,7 +469,5 @@ def _create_file(path: Path, text: str) -> bool:
     """Write a file unless it exists; return whether it was written."""
     if _exists(path):
         return False
-    path.parent.mkdir(parents=True, exist_ok=True)
-    with path.open("x", encoding="utf-8") as file:
-        file.write(text)
+    atomic.create(path, text.encode())
     return True

@@ -3,8 +3,6 @@
 The user's values always take precedence over the discovered ones.
 """
 
-import contextlib
-import os
 import re
 import tomllib
 from collections.abc import Callable, Iterable, Iterator
@@ -110,9 +108,7 @@ def _apply_if_valid(text: str, additions: Iterable[_Addition], file: Path) -> st
 
 def rewrite_file(file: Path, text: str) -> None:
     """Replace a file atomically. Keep its encoding, line endings, mode and owner, and any symlink to it."""
-    file = file.resolve()
-    with file.open("r+b") as opened:  # fails for a write-protected file, which a rename would replace
-        content, status = opened.read(), file.stat()
+    content = file.read_bytes()
     previous = userfiles.decode_text(content)
     encoding = next(
         name
@@ -122,7 +118,4 @@ def rewrite_file(file: Path, text: str) -> None:
     raw = content.decode(encoding)
     newline = match[0] if (match := re.search(r"\r\n?|\n", raw)) else "\n"
     byte_order_mark = _BOM if raw.startswith(_BOM) else ""
-    atomic.write(file, (byte_order_mark + text.replace("\n", newline)).encode(encoding), private=True)
-    with contextlib.suppress(PermissionError):
-        os.chown(file, status.st_uid, status.st_gid)
-    file.chmod(status.st_mode)
+    atomic.save(file, (byte_order_mark + text.replace("\n", newline)).encode(encoding))

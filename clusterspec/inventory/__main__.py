@@ -13,6 +13,7 @@ from pathlib import Path
 
 from clusterspec.cli import init, parsing, preflight, report
 from clusterspec.cli.output import CommandResult, Failure, Status, run_handler
+from clusterspec.state import atomic
 
 
 def main(arguments: list[str] | None = None) -> int:
@@ -54,7 +55,7 @@ def _discover(args: argparse.Namespace) -> CommandResult:
         )
     draft = init.draft_inventory(args, args.file or Path("inventory.toml"))
     if args.file:
-        args.file.write_text(draft.text, encoding="utf-8")
+        atomic.create(args.file, draft.text.encode())
     next_steps = (
         [f"next: clusterspec run --preflight --inventory={args.file}"]
         if args.file and not draft.missing

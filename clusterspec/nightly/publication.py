@@ -1,7 +1,7 @@
 """Checks that a run's reports are complete, and copies them to their published locations."""
 
 import json
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from pathlib import Path
 
 from clusterspec.reports import publish, store
@@ -28,7 +28,9 @@ def publish_reports(out: Path, run_id: str, pages: Path | None) -> Iterator[str]
         elif name == store.RESULTS_FILE and (actual_run_id := _read_run_id(content)) != run_id:
             yield f"The report {name} belongs to the run {actual_run_id}."
         else:
-            yield from _copy_and_verify(name, content, [out, *([pages] if pages else [])])
+            yield from _copy_and_verify(out / name, content, atomic.write)
+            if pages:
+                yield from _copy_and_verify(pages / name, content, atomic.publish)
 
 
 def _read_run_id(content: bytes) -> str:
@@ -38,17 +40,13 @@ def _read_run_id(content: bytes) -> str:
         return "unknown"
 
 
-def _copy_and_verify(name: str, content: bytes, folders: list[Path]) -> Iterator[str]:
-    """Copy a report to each folder that lacks an identical copy, and yield any errors.
-
-    Each copy is read back, because a full disk or network share may truncate it.
-    """
-    for folder in folders:
-        file = folder / name
-        try:
-            if not file.is_file() or file.read_bytes() != content:
-                atomic.write(file, content)
-            if file.read_bytes() != content:
-                yield f"The report {name} in {folder} differs from what was written."
-        except OSError as problem:
-            yield f"The report {name} could not be written to {folder}: {problem.strerror}."
+def _copy_and_verify(file: Path, content: bytes, write: Callable[[Path, bytes], None]) -> Iterator[str]:
+    """Copy a report and yield any errors. It is read back, because a full disk or network share may truncate it."""
+    try:
+        # A published copy is always written, because its mode matters too.
+        if write is atomic.publish or not file.is_file() or file.read_bytes() != content:
+            write(file, content)
+        if file.read_bytes() != content:
+            yield f"The report {file.name} in {file.parent} differs from what was written."
+    except OSError as problem:
+        yield f"The report {file.name} could not be written to {file.parent}: {problem.strerror}."

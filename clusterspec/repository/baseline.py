@@ -95,4 +95,4 @@ def write(path: Path, entries: Iterable[Entry]) -> None:
         "findings = [",
     ]
     text = "\n".join([*lines, *(f"  {{ {row} }}," for row in rows), "]\n"])
-    atomic.write(path, text.replace("\x7f", "\\u007f").encode())  # TOML rejects an unescaped DEL.
+    atomic.save(path, text.replace("\x7f", "\\u007f").encode())  # TOML rejects an unescaped DEL.

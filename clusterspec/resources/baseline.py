@@ -21,6 +21,7 @@ from clusterspec.probes.settings.recorded import Settings
 from clusterspec.provisioning.secret import notify_of_secrets
 from clusterspec.provisioning.target import Target
 from clusterspec.resources.products import SOURCES, ProductAdminAccess
+from clusterspec.state import atomic
 from clusterspec.state.formats import Format
 
 SUFFIX = ".settings.json"
@@ -76,7 +77,7 @@ def _locate_error(error: ValidationError) -> str:
 
 def write(file: Path, settings: Mapping[str, Settings]) -> None:
     """Overwrite the baseline file. Raises OSError."""
-    FORMAT.write(file, {"settings": settings})
+    atomic.save(file, FORMAT.encode({"settings": settings}))
 
 
 def read_current_settings(target: Target, sources: Iterable[str] = _ALL_SOURCES) -> CurrentSettings:

@@ -59,7 +59,7 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         ]
         selected = [item for item in selected if item not in slow]
         if file := config.getoption("slow_ones"):
-            atomic.write(file, "".join(f"{scenarios.get_name(item)}\n" for item in slow).encode())
+            atomic.save(file, "".join(f"{scenarios.get_name(item)}\n" for item in slow).encode())
     if len(selected) < len(items):
         config.hook.pytest_deselected(items=[item for item in items if item not in selected])
         items[:] = selected

@@ -59,7 +59,7 @@ class SharedRunState:
         """Write the collected scenarios. Every worker writes the same."""
         entries = [codec.to_json(entry) for entry in selected]
         self._create_folder()
-        atomic.write(self.folder / "selection.json", json.dumps(entries).encode(), private=True)
+        atomic.write(self.folder / "selection.json", json.dumps(entries).encode())
 
     def selection(self) -> tuple[SelectedScenario, ...]:
         """The collected scenarios; empty before ``select``."""
@@ -74,7 +74,7 @@ class SharedRunState:
     def break_target(self, reason: str) -> None:
         """Record why the cluster is unavailable. Scenarios that need the cluster are then not run."""
         self._create_folder()
-        atomic.write(self.folder / "broken", reason.encode("utf-8", "backslashreplace"), private=True)
+        atomic.write(self.folder / "broken", reason.encode("utf-8", "backslashreplace"))
 
     def broken(self) -> str:
         """Return why the cluster is unavailable, or "" if it is available."""

@@ -40,7 +40,6 @@ class Format:
         version: the version that this release writes, and the newest that it reads.
         migrations: for each older version, the function that upgrades a document to the next version.
         indented: write one value per line with sorted keys, for files that people read and diff.
-        private: make the file readable only by its owner.
 
     """
 
@@ -50,7 +49,6 @@ class Format:
     migrations: Mapping[int, Migration] = field(default_factory=dict[int, Migration])
     load: Callable[[Path], object] = _load_json
     indented: bool = False
-    private: bool = False
 
     def current(self, document: Mapping[str, Any], file: Path | None = None) -> Document:
         """Migrate a document to the newest version and drop the version key. Raises Unreadable or Newer."""
@@ -90,12 +88,16 @@ class Format:
             return None
 
     def write(self, file: Path, content: Mapping[str, Any]) -> bytes:
-        """Replace a file atomically with JSON, and return its bytes. Raises OSError."""
+        """Replace a private file atomically with JSON, and return its bytes. Raises OSError."""
+        encoded = self.encode(content)
+        atomic.write(file, encoded)
+        return encoded
+
+    def encode(self, content: Mapping[str, Any]) -> bytes:
+        """Return the bytes of a JSON file with this content."""
         document = self.add_version(content)
         if self.indented:
             serialized = json.dumps(document, indent=1, sort_keys=True, ensure_ascii=False) + "\n"
         else:
             serialized = json.dumps(document)
-        encoded = serialized.encode("utf-8", "backslashreplace")
-        atomic.write(file, encoded, private=self.private)
-        return encoded
+        return serialized.encode("utf-8", "backslashreplace")

@@ -38,7 +38,7 @@ def serialize(document: JsonObject) -> bytes:
 
 def write_private(file: Path, content: bytes) -> None:
     """Replace a file atomically; only its owner can read the result. A symbolic link to it stays."""
-    atomic.write(file.resolve(), content, private=True)
+    atomic.write(file.resolve(), content)
 
 
 def merge_changes(private: Path, files: Sequence[Path], digests: Mapping[str, str], current: str) -> None:

@@ -21,7 +21,7 @@ from clusterspec.provisioning.rebuild.states import Layer
 from clusterspec.provisioning.rebuild.tool import seal_plan
 from clusterspec.state.formats import Format
 
-FORMAT = Format("agreement", indented=True, private=True)
+FORMAT = Format("agreement", indented=True)
 ObstacleFinder = Callable[[Path], Sequence[str]]
 """Finds problems in a checkout's files that would make its rebuild fail."""
 _FILE = "agreement.json"

@@ -47,7 +47,8 @@ def test_file_with_a_newer_schema_is_never_treated_as_missing(tmp_path):
 def test_private_write_replaces_a_public_file_and_leaves_no_temporary_file(tmp_path):
     file = tmp_path / "new" / "note"
     NOTES.write(file, {"words": []})
-    written = Format("note", private=True).write(file, {"text": "ä"})
+    file.chmod(0o644)
+    written = Format("note").write(file, {"text": "ä"})
     assert (file.read_bytes(), file.stat().st_mode & 0o777) == (written, 0o600)
     assert ([*file.parent.iterdir()], json.loads(written)) == ([file], {"schema": 1, "text": "ä"})
 
