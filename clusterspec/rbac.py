@@ -23,6 +23,7 @@ from clusterspec.reports.api_permissions import (
     list_beyond_readonly,
 )
 from clusterspec.reports.model import Run, Verdict
+from clusterspec.state import atomic
 
 FOLDER = paths.DEPLOY / "rbac"
 RECORDED_FILE = "recorded.ini"
@@ -100,13 +101,12 @@ def save(run: Run) -> None:
     recorded = {
         section: {**stored.get(section, {}), **current.get(section, {})} for section in (*stored, *current)
     }
-    FOLDER.mkdir(parents=True, exist_ok=True)
-    (FOLDER / RECORDED_FILE).write_text(format_permissions(recorded), encoding="utf-8")
+    atomic.save(FOLDER / RECORDED_FILE, format_permissions(recorded).encode())
     for profile in PROFILES:
         text = render_manifest(
             get_profile_permissions(recorded, profile), locate_credential_secrets(run.settings)
         )
-        (FOLDER / f"{profile}.yaml").write_text(text, encoding="utf-8")
+        atomic.save(FOLDER / f"{profile}.yaml", text.encode())
 
 
 def parse_permissions(text: str) -> RecordedPermissions:

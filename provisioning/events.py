@@ -14,6 +14,7 @@ from typing import Protocol, TextIO
 
 from clusterspec.inventory.problem import reject_unreadable_files
 from clusterspec.probes.describe import describe_current
+from clusterspec.state import permissions
 from clusterspec.state.formats import Format
 
 FORMAT = Format("event of a build")
@@ -112,8 +113,8 @@ class PhaseLog(NullListener):
 
     def finished(self, event: PhaseEvent) -> None:
         """Append one line with a single write."""
-        self.path.parent.mkdir(parents=True, exist_ok=True)
-        with self.path.open("a", encoding="utf-8") as file:
+        permissions.create_folder(self.path.parent, permissions.PRIVATE_FOLDER)
+        with permissions.open_log(self.path) as file:
             file.write(json.dumps(FORMAT.add_version(dataclasses.asdict(event))) + "\n")
 
 

@@ -8,6 +8,7 @@ and for the last 100.
 
 import contextlib
 import json
+import os
 import shutil
 from collections.abc import Iterable, Iterator, Sequence
 from pathlib import Path
@@ -15,7 +16,7 @@ from pathlib import Path
 from clusterspec.reports import gitignore, history, store
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import PastRun
-from clusterspec.state import atomic
+from clusterspec.state import atomic, permissions
 
 RUNS_WITH_VERDICTS, RUNS_WITH_FINGERPRINTS, RUNS_WITH_EVIDENCE = 400, 100, 20
 _OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
@@ -143,7 +144,18 @@ def _copy(folder: Path, target: Path) -> None:
     staging = target.with_name(f".{target.name}")
     shutil.rmtree(staging, ignore_errors=True)
     try:
-        shutil.copytree(folder, staging, ignore=shutil.ignore_patterns("runs", history.FILE))
+        for source in folder.rglob("*"):
+            relative = source.relative_to(folder)
+            if {"runs", history.FILE} & {*relative.parts}:
+                continue
+            if source.is_dir():
+                permissions.create_folder(staging / relative)
+            else:
+                atomic.write(staging / relative, source.read_bytes())
+                # The times tell whether the results are as new as the record.
+                status = source.stat()
+                os.utime(staging / relative, ns=(status.st_atime_ns, status.st_mtime_ns))
+        permissions.make_private(staging)
         staging.replace(target)
     finally:
         shutil.rmtree(staging, ignore_errors=True)

@@ -1,26 +1,67 @@
-"""Keeps saved runs out of Git: they quote logs, and the working folder often is the cluster's repository."""
+"""Keeps saved runs out of Git and away from other users.
+
+They quote logs, and the working folder often is the cluster's repository.
+"""
 
 import subprocess
 from contextlib import suppress
 from pathlib import Path
 
 from clusterspec import _git
+from clusterspec.reports import history, store
+from clusterspec.state import atomic, permissions
 
 _FILE = ".gitignore"
-_IGNORE_ALL_CONTENT = "# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n*\n"
+_IGNORE_ALL_CONTENT = b"# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n*\n"
 _LEFTOVER_PATHS = (".pytest_cache", "samples/logins")
 """Paths that a command can leave in the folder even if it saves no run."""
+_OWN_NAMES = frozenset(
+    {
+        *(
+            "runs",
+            "example",
+            "planted",
+            "schedules",
+            "shards",
+            "backups",
+            "nights",
+            "samples",
+            "verify",
+            "empty",
+        ),
+        *("index.html", "specification.html", "status.html", "fleet.html", "roadmap.html", "badge.svg"),
+        *(store.RESULTS_FILE, "junit.xml", "cucumber.json", history.FILE, ".pytest_cache"),
+    }
+)
+"""What clusterspec stores at the top of a run directory."""
 _GIT_TIMEOUT_SECONDS = 10
 _EXIT_NOT_IGNORED = 1
 
 
 def create_ignored_folder(out: Path) -> None:
-    """Create the folder of saved runs with a ``.gitignore``. A folder that the user created is left alone."""
+    """Create a private folder for saved runs, with a ``.gitignore``.
+
+    An existing folder keeps its mode, because it may have other uses. Only what clusterspec stored there is made
+    private.
+    """
     # An unwritable folder is reported by the next code that writes to it.
     with suppress(OSError):
-        if not out.exists() or _is_left_over(out):
-            out.mkdir(parents=True, exist_ok=True)
-            (out / _FILE).write_text(_IGNORE_ALL_CONTENT, encoding="utf-8")
+        if permissions.create_folder(out, permissions.PRIVATE_FOLDER) or _is_left_over(out):
+            atomic.save(out / _FILE, _IGNORE_ALL_CONTENT)
+    with suppress(OSError):
+        for path in _list_stored_paths(out):
+            permissions.make_private(path)
+
+
+def _list_stored_paths(out: Path) -> list[Path]:
+    """Return the files and folders in ``out`` that are certainly clusterspec's."""
+    names = {path.name for path in out.iterdir()}
+    is_dedicated = (_FILE in names and (out / _FILE).read_bytes() == _IGNORE_ALL_CONTENT) or (
+        history.FILE in names and names <= {*_OWN_NAMES, _FILE}
+    )
+    # In a folder with other uses, even "runs" or "backups" may be the user's.
+    own_names = names & (_OWN_NAMES if is_dedicated else {history.FILE})
+    return [*(out / name for name in own_names), *store.list_saved_runs(out)]
 
 
 def list_warnings(out: Path) -> tuple[str, ...]:

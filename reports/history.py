@@ -24,6 +24,7 @@ from clusterspec.reports.findings import RunFinding
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.past import PastRun, parse_summary
 from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.state import permissions
 from clusterspec.state.formats import Unreadable
 
 FILE = "history.sqlite"
@@ -66,6 +67,8 @@ def query_index[T](out: Path, question: Callable[[History], T], *, before: str =
     file = out / FILE
     if (out / "runs").is_dir():
         try:
+            with contextlib.suppress(OSError):  # SQLite reports it too
+                permissions.create_private_file(file)
             return _run_query(History(out, str(file)), question, before)
         except sqlite3.OperationalError:  # locked, read-only, full or newer
             pass

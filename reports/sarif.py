@@ -17,6 +17,7 @@ from urllib.parse import quote
 
 from clusterspec.compat.baseline_wording import restore_released_wording
 from clusterspec.reports.model import Decision, Run, Violation
+from clusterspec.state import atomic
 
 SCHEMA = "https://docs.oasis-open.org/sarif/sarif/v2.1.0/errata01/os/schemas/sarif-schema-2.1.0.json"
 _LEVELS = {"violation": "error", "unknown": "warning"}
@@ -77,8 +78,7 @@ def build_document(
 
 def write(file: Path, written: Mapping[str, Any]) -> None:
     """Write a document. Raises ``OSError``."""
-    file.parent.mkdir(parents=True, exist_ok=True)
-    file.write_text(json.dumps(written, indent=1, ensure_ascii=False) + "\n", encoding="utf-8")
+    atomic.save(file, (json.dumps(written, indent=1, ensure_ascii=False) + "\n").encode())
 
 
 def _notifications(

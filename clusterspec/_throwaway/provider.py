@@ -42,6 +42,7 @@ from clusterspec.provisioning import vantages
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.provisioning.target import Target
+from clusterspec.state import atomic
 from clusterspec.text import parse_utc_time
 
 PROVIDER = "throwaway"
@@ -143,9 +144,9 @@ class ThrowawayProvider:
         installer = installing.Installer(workspace, plan, self._settings.environment)
         session.installation = installer.render_controller(self._settings.install)
         plan, session.steps = first_steps.prepare_steps(workspace, plan, self._settings, checkout)
-        (workspace.folder / "password").write_text(plan.placeholders.password, encoding="ascii")
+        atomic.write(workspace.folder / "password", plan.placeholders.password.encode())
         owners = {str(obj): f"Kustomization {obj.renderer}" for obj in plan.deployment.objects}
-        workspace.owners_file.write_text(json.dumps(owners), encoding="utf-8")
+        atomic.write(workspace.owners_file, json.dumps(owners).encode())
         self._verdict.record_plan(plan, checkout)
         session.plan = plan
 
@@ -266,8 +267,8 @@ class ThrowawayProvider:
             result = unblocker.wait(api, watcher, [*roots])
         guard.record_drops()
         self._timeline.report_result(api, layer, result)
-        (workspace.folder / "trusted.crt").write_text("".join(_collect_cas(api, plan)), encoding="ascii")
-        (workspace.folder / "identity").write_text(identity, encoding="ascii")
+        atomic.write(workspace.folder / "trusted.crt", "".join(_collect_cas(api, plan)).encode())
+        atomic.write(workspace.folder / "identity", identity.encode())
 
     def _identify_new_cluster(self, api: Api) -> str:
         metadata = get_mapping(

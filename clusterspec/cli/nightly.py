@@ -17,6 +17,7 @@ from clusterspec import suites
 from clusterspec.cli import parsing, run
 from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.nightly.profiles import PROFILES
+from clusterspec.state import atomic
 
 if TYPE_CHECKING:
     from clusterspec.nightly.install.cronjob import CronJob
@@ -348,7 +349,6 @@ def _apply_cronjob(schedule: CronJob, context: str | None) -> Iterator[str]:
 
 
 def _write_files(files: dict[str, str], folder: Path) -> list[Path]:
-    folder.mkdir(parents=True, exist_ok=True)
     for name, text in files.items():
-        (folder / name).write_text(text, encoding="utf-8")
+        atomic.save(folder / name, text.encode())
     return [folder / name for name in files]

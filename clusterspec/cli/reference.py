@@ -6,6 +6,7 @@ from clusterspec import paths, text
 from clusterspec.findings import catalogue, slugs
 from clusterspec.findings.rule import Rule
 from clusterspec.health.scenarios import definitions
+from clusterspec.state import atomic
 
 PAGE = paths.ROOT / "docs/findings.md"
 _INTRODUCTION = """\
@@ -120,6 +121,6 @@ if __name__ == "__main__":
     from clusterspec import _plugin_table, plugin
     from clusterspec.cli import step_reference
 
-    _plugin_table.FILE.write_text(_plugin_table.render_table(plugin.ALL_PLUGINS), encoding="utf-8")
-    step_reference.PAGE.write_text(step_reference.render_page(), encoding="utf-8")
-    PAGE.write_text(render_page(), encoding="utf-8")
+    atomic.save(_plugin_table.FILE, _plugin_table.render_table(plugin.ALL_PLUGINS).encode())
+    atomic.save(step_reference.PAGE, step_reference.render_page().encode())
+    atomic.save(PAGE, render_page().encode())

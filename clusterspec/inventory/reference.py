@@ -30,6 +30,7 @@ from clusterspec.inventory.grammar import (
 from clusterspec.inventory.misplaced import walk_tables
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
+from clusterspec.state import atomic
 
 FOLDER = paths.INVENTORIES
 _GENERATED_BLOCK = re.compile(r"(<!-- keys of (\w+), by `make reference` -->\n).*?(<!-- end -->)", re.DOTALL)
@@ -134,7 +135,7 @@ def build_json_schema() -> dict[str, Any]:
 def main() -> None:
     """Write the generated files."""
     for path, text in generate_files().items():
-        path.write_text(text, encoding="utf-8")
+        atomic.save(path, text.encode())
         sys.stdout.write(f"{path.relative_to(FOLDER.parent)}\n")
 
 

@@ -3,13 +3,14 @@
 from collections.abc import Callable
 from pathlib import Path
 
-from prometheus_client import CollectorRegistry, Gauge, write_to_textfile
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
 from clusterspec import text
 from clusterspec.nightly._statuses import ScenarioStatus
 from clusterspec.nightly.memory import MAINTENANCE, NightlyState
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports.model import Verdict
+from clusterspec.state import atomic
 
 INTERVAL = "clusterspec_schedule_interval_seconds"
 _DAY_MINUTES = 24 * 60
@@ -25,7 +26,7 @@ def write(folder: Path, cluster: str, schedule: str, state: NightlyState, every:
     is_failing = state.finished > max(state.ended.get(key, 0.0) for key in (Outcome.GREEN.word, MAINTENANCE))
     help_text = "1 if the last run of the schedule was not green, outside a maintenance window."
     _add_run_gauge(registry, "clusterspec_schedule_failing", help_text, (cluster, schedule), is_failing)
-    write_to_textfile(str(folder / f"clusterspec-{cluster}.{schedule}.prom"), registry)
+    atomic.publish(folder / f"clusterspec-{cluster}.{schedule}.prom", generate_latest(registry))
 
 
 def add_metrics(

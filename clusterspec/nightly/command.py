@@ -20,6 +20,7 @@ from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.probes import _login_backoff
 from clusterspec.runner.options import add_tools_to_path
+from clusterspec.state import permissions
 
 EXIT_INTERRUPTED = 128 + signal.SIGTERM
 """The exit status of an interrupted shard or upgrade check (`--gate`), which may be run again."""
@@ -172,7 +173,7 @@ def _send_first_heartbeat(config: NightlyConfig) -> CommandResult:
         return _report_error("error", connection_errors[0], Outcome.UNKNOWN)
     config.out.mkdir(parents=True, exist_ok=True)
     if config.schedule and (pages := config.inventory.nightly.pages):
-        pages.mkdir(exist_ok=True)
+        permissions.create_public_folder(pages)
     # The user may have corrected a credential whose change cannot be detected.
     _login_backoff.reset_delays(config.login_state or config.out / _schedules.LOGIN_STATE)
     return _report_channels(channels.send_first_heartbeat(config))

@@ -10,13 +10,14 @@ from contextlib import suppress
 from dataclasses import fields
 from pathlib import Path
 
-from prometheus_client import CollectorRegistry, Gauge, write_to_textfile
+from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
 from clusterspec.inventory.nightly import Budgets
 from clusterspec.nightly import _scenario_metrics
 from clusterspec.nightly.memory import NightlyState
 from clusterspec.nightly.outcome import NightlyRun
 from clusterspec.nightly.profiles import PROFILES, list_covered_profiles
+from clusterspec.state import atomic
 
 _PREFIX = "clusterspec_night"
 _COMMON_LABELS = ("cluster", "tier")
@@ -83,7 +84,7 @@ def write(
             "scenarios", "The scenarios of the last nightly run by verdict.", night.counts.items(), "verdict"
         )
     _scenario_metrics.add_metrics(registry, cluster, tier, memory, every)
-    write_to_textfile(str(_get_metrics_file(folder, cluster, tier)), registry)
+    atomic.publish(_get_metrics_file(folder, cluster, tier), generate_latest(registry))
     if night is not None:
         _remove_superseded(folder, cluster, tier)
 

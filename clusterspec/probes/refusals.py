@@ -24,6 +24,7 @@ from typing import IO
 
 from clusterspec.probes._login_backoff import LoginBackoff
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.state import atomic, permissions
 
 _MAX_REFUSALS = 3
 """The limit of failed logins per account within `_LOCKOUT_WINDOW_SECONDS`. Leaves room for a typo by the owner."""
@@ -198,14 +199,13 @@ def try_default_password(server: str, account: str, published: str, works: Calla
     if _read_recent_times(ledger, file, _DEFAULT_PASSWORD_RETRY_SECONDS):
         return False
     try:
-        ledger.lasting.mkdir(parents=True, exist_ok=True)
-        file.write_text("", encoding="utf-8")  # check that a refusal could be recorded
+        atomic.write(file, b"")  # check that a refusal could be recorded
     except OSError as error:
         reason = f"no password was tried, because the attempt cannot be recorded in {ledger.lasting}: {error.strerror}"
         raise CannotObserve(f"the default passwords at {server}", "this machine", reason) from None
     if works():
         return True
-    file.write_text(f"{ledger.now()}\n", encoding="utf-8")
+    atomic.write(file, f"{ledger.now()}\n".encode())
     return False
 
 
@@ -219,7 +219,7 @@ def reserve_totp_period(credential: Credential, current_period: int) -> int:
         return period
     path = _get_persistent_file(ledger, "totp", credential.server, credential.account.lower())
     with suppress(OSError):
-        ledger.lasting.mkdir(parents=True, exist_ok=True)
+        permissions.create_folder(ledger.lasting, permissions.PRIVATE_FOLDER)
         with path.open("a+", encoding="ascii", errors="replace") as file:
             fcntl.flock(file, fcntl.LOCK_EX)
             file.seek(0)
@@ -281,7 +281,4 @@ def _count_refusal(ledger: Ledger, credential: Credential) -> None:
         file, times = _read_refusals(ledger, credential)
         # Without this folder, the limit of one refusal in a run still holds.
         with suppress(OSError):
-            ledger.lasting.mkdir(parents=True, exist_ok=True)
-            file.write_text(
-                "".join(f"{timestamp}\n" for timestamp in (*times, ledger.now())), encoding="utf-8"
-            )
+            atomic.write(file, "".join(f"{timestamp}\n" for timestamp in (*times, ledger.now())).encode())

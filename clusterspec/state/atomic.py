@@ -27,6 +27,7 @@ _NAME_LENGTH = 40
 
 def write(file: Path, content: bytes) -> None:
     """Replace a file with one that only its owner can read, from the moment it is created."""
+    permissions.create_folder(file.parent, permissions.PRIVATE_FOLDER)
     with _replacing(file, content, permissions.PRIVATE_FILE):
         pass
 

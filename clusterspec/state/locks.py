@@ -5,6 +5,8 @@ import fcntl
 from collections.abc import Generator
 from pathlib import Path
 
+from clusterspec.state import permissions
+
 
 @contextlib.contextmanager
 def lock_exclusively(lock: Path, *, busy: Exception | None = None) -> Generator[None]:
@@ -12,8 +14,8 @@ def lock_exclusively(lock: Path, *, busy: Exception | None = None) -> Generator[
 
     If another process holds the lock, raise ``busy``, or wait if ``busy`` is None.
     """
-    lock.parent.mkdir(parents=True, exist_ok=True)
-    with lock.open("a") as lock_file:
+    permissions.create_folder(lock.parent, permissions.PRIVATE_FOLDER)
+    with permissions.open_log(lock) as lock_file:
         try:
             fcntl.flock(lock_file, fcntl.LOCK_EX | (fcntl.LOCK_NB if busy else 0))
         except BlockingIOError as error:

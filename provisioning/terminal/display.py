@@ -19,6 +19,7 @@ from typing import TYPE_CHECKING, Self, TextIO
 
 from clusterspec.provisioning.terminal.forecast import Stage, TimeEstimator, format_time_left
 from clusterspec.provisioning.terminal.status import ProgressStatus, TaskRow, format_minutes
+from clusterspec.state import permissions
 from clusterspec.text import truncate_end
 
 if TYPE_CHECKING:
@@ -240,7 +241,7 @@ class ProgressDisplay:
 
     def _store(self, line: str) -> None:
         if self.details is not None:
-            with contextlib.suppress(OSError), self.details.open("a", encoding="utf-8") as file:
+            with contextlib.suppress(OSError), permissions.open_log(self.details) as file:
                 file.write(f"{format_minutes(self._clock() - self._started_at):>6} {line}\n")
 
 

@@ -25,7 +25,7 @@ from clusterspec.kube._status import parse_timestamp
 from clusterspec.kube.conditions import list_conditions
 from clusterspec.kube.objects import ALL_NAMESPACES, ref_of
 from clusterspec.redaction import shapes
-from clusterspec.state import formats
+from clusterspec.state import atomic, formats
 
 __all__ = [
     "MAX_BYTES",
@@ -220,7 +220,7 @@ def _add_key_lists(item: JsonObject) -> JsonObject:
 def save(snapshot: Snapshot, path: Path) -> None:
     """Write a snapshot as JSON, compressed if the name ends in ".gz". Raises OSError."""
     content = json.dumps(to_json(snapshot), separators=(",", ":")).encode() + b"\n"
-    path.write_bytes(gzip.compress(content, 6) if path.suffix == ".gz" else content)
+    atomic.save(path, gzip.compress(content, 6) if path.suffix == ".gz" else content, private=True)
 
 
 def load(path: Path) -> Snapshot:

@@ -19,6 +19,7 @@ from clusterspec import paths
 from clusterspec.inventory.problem import UserError
 from clusterspec.nightly.install import intervals
 from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, STATE_DIR, InstallPlan, NoHeartbeat
+from clusterspec.state import atomic
 
 CONFIG_DIR = Path("/etc/clusterspec")
 USER = "clusterspec"
@@ -206,7 +207,7 @@ def install(service: Service) -> Iterator[str]:
     CONFIG_DIR.mkdir(exist_ok=True)
     service.credentials.mkdir(mode=0o700, exist_ok=True)
     for name, text in files.items():
-        (_UNIT_DIR / name).write_text(text, encoding="utf-8")
+        atomic.publish(_UNIT_DIR / name, text.encode())
         yield f"wrote {_UNIT_DIR / name}"
     yield from (
         f"{path} is missing: scenarios that need it will have the verdict unknown"
@@ -243,10 +244,8 @@ def _send_first_heartbeat(service: Service) -> list[str]:
     _run_command("systemctl", "daemon-reload")
     try:
         output.unlink(missing_ok=True)
-        unit.write_text(
-            service.trial(_run_command("systemctl", "cat", f"{service.unit}.service"), output),
-            encoding="utf-8",
-        )
+        trial = service.trial(_run_command("systemctl", "cat", f"{service.unit}.service"), output)
+        atomic.publish(unit, trial.encode())
         _run_command("systemctl", "daemon-reload")
         process = subprocess.run(["systemctl", "start", name], capture_output=True, check=False)
         output_lines = (
