@@ -1,6 +1,7 @@
 """Uploads a nightly run's reports to an S3 bucket, using the same layout as the folder of saved runs."""
 
 import mimetypes
+import re
 from collections.abc import Iterator, Mapping
 from functools import partial
 from io import BytesIO
@@ -30,6 +31,8 @@ from clusterspec.probes.web._bodies import LimitExceeded, limit_responses
 from clusterspec.reports import history, publish, store
 
 _WRONG_REGION_CODES = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
+_ERROR_CODE = re.compile(r"(?:[A-Z][a-z]{1,14}){1,8}")
+"""Matches codes such as NoSuchBucket. Any other text of the server might repeat a credential."""
 
 
 def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
@@ -107,7 +110,12 @@ def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> Non
     content_type = mimetypes.guess_type(name)[0] or "application/octet-stream"
     try:
         upload_result = client.put_object(
-            bucket.name, name, BytesIO(content), len(content), content_type=content_type
+            bucket.name,
+            name,
+            BytesIO(content),
+            len(content),
+            content_type=content_type,
+            num_parallel_uploads=1,  # further threads would not trust the private CAs
         )
     except S3Error as s3_error:
         hint = (
@@ -115,7 +123,8 @@ def _put_object(client: Minio, bucket: Bucket, name: str, content: bytes) -> Non
             if s3_error.code in _WRONG_REGION_CODES
             else ""
         )
-        raise NotDelivered(f"the response is {s3_error.code}{hint}") from None
+        code = s3_error.code if _ERROR_CODE.fullmatch(s3_error.code or "") else s3_error.response.status
+        raise NotDelivered(f"the response is {code}{hint}") from None
     except MinioException, ParseError:
         raise NotDelivered("the server returned an error that is not in S3 format") from None
     except LimitExceeded as error:

@@ -1,9 +1,13 @@
-"""HTTP requests with retries for the notification channels. Errors omit URLs, which may be secret."""
+"""HTTP requests with retries for the notification channels.
+
+URLs may be secret, and a server may repeat them anywhere in its reply. Errors therefore quote neither.
+"""
 
 import os
 import threading
 from collections.abc import Callable, Iterator, Mapping
 from concurrent.futures import Future, wait
+from http.client import responses
 from io import BytesIO
 from pathlib import Path
 from typing import Any
@@ -14,7 +18,8 @@ import urllib3
 from urllib3.util import Retry
 
 from clusterspec.inventory.problem import UserError
-from clusterspec.probes.pki.authorities import extend_bundle, trusted_ca_file
+from clusterspec.probes.pki.authorities import extend_bundle, read_certificates, trusted_ca_file
+from clusterspec.probes.pki.libraries import trust_private_cas
 from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.probes.web._bodies import load_body
 
@@ -72,13 +77,15 @@ def try_channel(channel: str, send: Callable[[], object]) -> Iterator[str]:
 def run_with_deadline[T](action: Callable[[], T]) -> T:
     """Return the result of an action, or raise ``NotDelivered`` after ``DEADLINE_SECONDS``.
 
-    Socket timeouts do not limit a DNS lookup or a slowly trickling response.
+    Socket timeouts do not limit a DNS lookup or a slowly trickling response. Whichever library the action uses, its
+    connections trust the private CAs.
     """
     result = Future[T]()
 
     def run() -> None:
         try:
-            result.set_result(action())
+            with trust_private_cas(_read_configured_cas()):
+                result.set_result(action())
         except Exception as error:  # noqa: BLE001 - raised again in the calling thread
             result.set_exception(error)
 
@@ -111,13 +118,27 @@ def run_with_retries[T](attempt: Callable[[], T]) -> T:
 
 def get_ca_bundle() -> str:
     """Return the CA bundle from REQUESTS_CA_BUNDLE or CURL_CA_BUNDLE, or else the default bundle."""
-    configured_bundle = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
-    return str(extend_bundle(Path(configured_bundle)) if configured_bundle else trusted_ca_file())
+    bundle = _get_configured_bundle()
+    return str(extend_bundle(bundle) if bundle else trusted_ca_file())
+
+
+def _get_configured_bundle() -> Path | None:
+    name = os.environ.get("REQUESTS_CA_BUNDLE") or os.environ.get("CURL_CA_BUNDLE")
+    return Path(name) if name else None
+
+
+def _read_configured_cas() -> bytes:
+    bundle = _get_configured_bundle()
+    return b"".join(read_certificates(bundle).values()) if bundle and bundle.is_file() else b""
 
 
 def convert_network_error(error: Exception) -> NotDelivered:
     """Convert a requests or urllib3 error into ``NotDelivered``, omitting the possibly secret URL."""
     if "CERTIFICATE_VERIFY_FAILED" in str(error):
+        if "certificate is not valid for" in str(error):
+            return NotDelivered("its certificate is for another host: check its url in the inventory")
+        if "certificate has expired" in str(error):
+            return NotDelivered("its certificate has expired")
         return NotDelivered(
             "its certificate is not trusted: set cluster.ca_file or REQUESTS_CA_BUNDLE to its CA certificate"
         )
@@ -181,10 +202,9 @@ def request_once(
 
 def _check_status(response: requests.Response) -> None:
     status = response.status_code
-    message = f"the response is {status} {response.reason}".strip()
+    message = f"the response is {status} {responses.get(status, '')}".strip()
     if response.is_redirect:
-        host = urlsplit(urljoin(response.url, response.headers["Location"])).hostname
-        raise NotDelivered(f"{message}, a redirect to {host}: set the redirect's target URL in the inventory")
+        raise NotDelivered(f"{message}, a redirect: set the redirect's target URL in the inventory")
     if status in RETRYABLE_STATUSES:
         raise Busy(message, _parse_retry_after(response))
     if status // 100 != 2:  # noqa: PLR2004 - any 2xx status
