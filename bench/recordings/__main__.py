@@ -155,6 +155,7 @@ class _Trial:
                     self.url,
                     "--name",
                     "Recorded",
+                    "--replay",
                     *user,
                 ],
                 cwd=self.folder / "suite",

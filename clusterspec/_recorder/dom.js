@@ -15,13 +15,6 @@ const listTexts = node => {
     return isRead ? listChildren(node).flatMap(listTexts) : [];
 };
 
-// Identifiers such as "token_name" describe a secret, and hold none.
-const isSecretField = node => node.type === "password"
-    || /password|one-time-code|cc-number|cc-csc/.test(node.getAttribute("autocomplete") ?? "")
-    || [node.name, node.id, node.ariaLabel, node.placeholder, node.labels?.[0]?.innerText].some(hint =>
-        /pass(word|wd|phrase|code)|secret|token|(api|private|access)[ _-]?key|(\b|_)(t?otp|pin)(\b|_)/i.test(hint ?? "")
-        && !/(name|description|label|title|url|expiry)\W*$/i.test(hint));
-
 // Copies the document as data: its elements, their visibility, and the icons that are part of a control's name.
 // `marks` maps an element to the value of its `data-clusterspec-mark` attribute. Field values are left out.
 // With marks, a long list keeps only its beginning, the marked rows, and a few rows that the target's text or

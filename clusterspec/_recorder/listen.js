@@ -172,7 +172,7 @@ for (const name of ["click", "showPicker"]) {
 }
 
 // A button can turn a password field into a text field.
-const noteSecret = field => isSecretField(field) && secretFields.add(field);
+const noteSecret = field => isMarkedSecret(field) && secretFields.add(field);
 listen("focusin", (_, target) => {
     if (target.isContentEditable) lengthsBeforeInput.delete(findClosest(target, "[contenteditable]"));
     noteSecret(findFillable(target) ?? target);
@@ -185,7 +185,7 @@ listen("input", (_, target) => {
         send("check", {id, checked: `${target.checked}`, has_focus: target.matches(":focus-visible")}, marks);
     } else if (field) {
         noteSecret(field);
-        const details = {id: getId(field), text: field.value ?? field.innerText.replace(/\u00a0/g, " ").replace(/^\n+|\n+$/g, ""), is_secret: secretFields.has(field)};
+        const details = {id: getId(field), text: field.value ?? field.innerText.replace(/\u00a0/g, " ").replace(/^\n+|\n+$/g, ""), is_secret: secretFields.has(field), names: listFieldNames(field).join("\n")};
         send("fill", details, edited === field ? null : [[field, "target"]]);
         edited = field;
     }

@@ -14,7 +14,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Literal, NamedTuple
 
 from clusterspec._recorder.sentences import Reference, Writer
-from clusterspec.probes.browser import elements
+from clusterspec.probes.browser import elements, page_secrets
 from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._matches import find_matches
 from clusterspec.probes.browser.errors import BrowserError
@@ -86,7 +86,7 @@ class Replica:
     @property
     def is_secret_field(self) -> bool:
         """Whether the chosen element takes a password or a token."""
-        return self._proposal["is_secret"]
+        return bool(field := self._proposal["field"]) and page_secrets.Field(*field).is_secret
 
     @property
     def opens_list(self) -> bool:

@@ -110,7 +110,7 @@ const propose = (mark, exact) => {
         names: [...new Set(names.map(tidy).filter(Boolean))],
         neighbours: listNeighbours(node),
         selectors: listSelectors(node),
-        is_secret: isTextField(node) && isSecretField(node),
+        field: takesText(node) ? describeField(node) : null,
         opens_list: node.matches("input, [role=combobox], [aria-haspopup]"),
         is_option: !!findClosest(node, "[role=option], [role=listbox]"),
     };

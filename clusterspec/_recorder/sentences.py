@@ -9,7 +9,7 @@ from urllib.parse import parse_qsl, unquote, unquote_plus, urlsplit
 
 from clusterspec.probes.browser._matches import Kind
 from clusterspec.probes.browser._page_text import has_words
-from clusterspec.redaction import _excerpts
+from clusterspec.redaction import _excerpts, names
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.steps.vocabulary.library.placeholders import PLACEHOLDER
 from clusterspec.text import sanitize_text
@@ -17,9 +17,6 @@ from clusterspec.text import sanitize_text
 CLICK, SEES = "clicks {}", "sees {}"
 _UNQUOTABLE = re.compile(r'(?<!\\)((?:\\\\)*\\)(?="|$)')
 """An odd number of backslashes before a quote or the end, which a quoted argument cannot express."""
-_SECRET_PARAMETER = re.compile(
-    r"token|secret|passw|key|code|state|sig|auth|session|csrf|nonce|ticket", re.IGNORECASE
-)
 _MIN_DISTINCT_LENGTH = 8
 _URL_PART = re.compile(r"[^/?#&=]+")
 
@@ -132,13 +129,12 @@ class Writer:
 
     def can_name(self, text: str) -> bool:
         """Return whether a page's text can identify an element. A long random word may be a token, and will change."""
-        stable_text = self.replace_unique(text, " ")
         return (
-            sanitize_text(text) == text
-            and not _UNQUOTABLE.search(text)
-            and not _excerpts.has_possible_secret(stable_text)
-            and not self.has_secret(text)
+            sanitize_text(text) == text and not _UNQUOTABLE.search(text) and not self._may_have_secret(text)
         )
+
+    def _may_have_secret(self, text: str) -> bool:
+        return _excerpts.has_possible_secret(self.replace_unique(text, " ")) or self.has_secret(text)
 
     def is_unique(self, text: str) -> bool:
         """Return whether a text belongs to data that this recording has created."""
@@ -175,13 +171,17 @@ class Writer:
         return f"{base}{query and '?'}{query}{fragment and '#'}{fragment}"
 
     def _is_secret_parameter(self, pair: str) -> bool:
+        pairs = ((name.rpartition("?")[2], value) for name, value in parse_qsl(pair))
+        # The step must still work, so a name of one letter, such as the `q` of a search, is decided by its value.
         return any(
-            _SECRET_PARAMETER.search(name.rpartition("?")[2]) or not self.can_name(value)
-            for name, value in parse_qsl(pair)
+            (len(name) > 1 and names.may_be_secret_parameter(name)) or not self.can_name(value)
+            for name, value in pairs
         )
 
     def format_step(self, step: Step) -> tuple[list[str], str]:
         """Return a step's comments, and its text without the keyword."""
+        if step.template == SEES and self._may_have_secret(str(step.arguments[0])):
+            step = Step("", note="expect another text here; the chosen one may be a secret")
         notes = [step.note] if step.note else []
         arguments = [self._format_argument(argument, notes) for argument in step.arguments]
         actor = "" if step.template.startswith("the page ") else "she "
@@ -195,7 +195,8 @@ class Writer:
             prefix = "the element " if argument.selector else ""
             return prefix + " next to ".join(self._format_argument(text, notes) for text in texts)
         value = argument if isinstance(argument, Value) else Value(argument)
-        if value.text and (value.is_secret or self.has_secret(value.text)):
+        has_secret = self._may_have_secret if isinstance(argument, Value) else self.has_secret
+        if value.text and (value.is_secret or has_secret(value.text)):
             return self._format_credential(value, notes)
         if _UNQUOTABLE.search(value.text):
             notes.append("a backslash was doubled, because a step cannot have one before a quote")

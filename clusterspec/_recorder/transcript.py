@@ -13,6 +13,7 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from clusterspec._recorder.sentences import CLICK, SEES, Reference, Step, Trace, Value
+from clusterspec.probes.browser import page_secrets
 
 if TYPE_CHECKING:
     from clusterspec._recorder.naming import Replica
@@ -30,6 +31,7 @@ class Event:
         kind: A case of `Transcript.add`. "fill" has a field's whole value; "type" has text typed outside a field.
         id: Identifies the control. A label has the id of its field.
         checked: "true" or "false": the state of a checkbox after an input event, or before a click.
+        names: The labels and other names of a field, one per line.
         is_revealed: Whether the target is only displayed while the pointer is on an ancestor.
         own_texts: The lines with the unique word that identify the target's row or section.
         own_row: The tag of that row, if it is a row of a table or a list.
@@ -42,6 +44,7 @@ class Event:
     id: str = ""
     text: str = ""
     checked: str = ""
+    names: str = ""
     is_secret: bool = False
     has_focus: bool = False
     is_revealed: bool = False
@@ -211,7 +214,8 @@ class Transcript:
             self._append(event, *entry.steps[:-1], step)  # keeps a hover that preceded the click
 
     def _add_fill(self, event: Event) -> None:
-        if event.is_secret:
+        if page_secrets.Field(event.text, event.names.splitlines(), event.is_secret).is_secret:
+            event = replace(event, is_secret=True)
             self._secrets[event.id] = event.text
         reference = None
         # One step replaces the click on the field and every earlier value.

@@ -39,7 +39,9 @@ def add(commands: parsing.Commands) -> None:
         help="run this library step first (repeatable); a sign-in step replaces the default one",
     )
     parser.add_argument(
-        "--no-replay", action="store_true", help="do not repeat the recorded actions to check the scenario"
+        "--replay",
+        action=argparse.BooleanOptionalAction,
+        help="repeat the recorded actions once to check the scenario (default: ask on a terminal, otherwise no)",
     )
     parser.add_argument(
         "--list", action="store_true", help="print the controls as steps, even with a display"

@@ -166,17 +166,18 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
     def save(lines: Sequence[str]) -> None:
         atomic.save(file, format_feature(lines).encode())
 
-    notice = (
-        "The recording will not be replayed."
-        if args.no_replay
-        else "Afterwards, a replay repeats your actions once to check them; --no-replay prevents that."
-    )
+    wants_replay = args.replay if args.replay is not None or (sys.stdin and sys.stdin.isatty()) else False
+    notice = {
+        True: "Afterwards, a replay repeats your actions once to check them.",
+        None: "Afterwards, you can let a replay repeat your actions once to check them.",
+        False: "The recording will not be replayed; --replay would repeat your actions once to check them.",
+    }[wants_replay]
     job = plugin.Job(save, _announce, partial(_store_file, (file.parent.parent, folder), scenario.id), notice)
     _run_scenario(args, folder, job, "--browser-headed")
     if not job.lines:
         file.unlink(missing_ok=True)
         return CommandResult("Nothing was recorded, so no file was written.", {"file": None, "steps": []})
-    if not args.no_replay and _list_steps(job.lines) and _confirm_replay():
+    if _list_steps(job.lines) and (_confirm_replay() if wants_replay is None else wants_replay):
         _run_scenario(args, folder, job)
         if job.replayed is None:
             raise Failure(f"the replay did not finish, but the recording is in {os.path.relpath(file)}")
@@ -199,9 +200,6 @@ def _record(args: argparse.Namespace, folder: Path, opening: Sequence[str]) -> C
 
 
 def _confirm_replay() -> bool:
-    """Ask on a terminal. Elsewhere, the instructions have already announced the replay."""
-    if not (sys.stdin and sys.stdin.isatty()):
-        return True
     _announce("Replay the recording now? This repeats your actions in the application. [Y/n]")
     with suppress(KeyboardInterrupt):
         return sys.stdin.readline().lower() in {"\n", "y\n", "yes\n"}

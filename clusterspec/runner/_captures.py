@@ -1,51 +1,99 @@
-"""Takes screenshots together with the page's text and markup, so that they can be checked for secrets later."""
+"""Takes screenshots in which the secrets of `page_secrets` are masked.
+
+A capture keeps the remaining text and the markup, because a later step may reveal that they hold another secret.
+"""
 
 from __future__ import annotations
 
 import re
 import time
+from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, cast
+from typing import TYPE_CHECKING, Any
 
+from clusterspec.probes.browser import page_secrets
 from clusterspec.probes.browser._activity import has_changed
-from clusterspec.probes.browser._dom import SECRET_FIELDS
+from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._page_text import list_loaded_frames
 from clusterspec.probes.browser.errors import BrowserError
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Page
+    from playwright.sync_api import Frame, Page
 
     from clusterspec.redaction.redactor import Redactor
 
-_FIELDS = "input, textarea, select"
-_READ_TEXT_SCRIPT = """([fields, covered]) => {
-    const read = [], markup = [];
-    let needsMask = false;
-    const walk = root => {
-        for (const child of root.childNodes) {
-            if (child.nodeType !== Node.COMMENT_NODE) read.push(child.innerText ?? child.textContent);
-            markup.push(child.outerHTML);
+# Returns a frame's rendered text, its boxes and its markup. A box is an element whose text has no node, such as a
+# field, and which can only be masked as a whole. The nodes and the boxes stay in the page for `_MASK_SCRIPT`.
+_READ_SCRIPT = build_script(r"""() => {
+    const nodes = [], boxes = [], pictures = [];
+    let text = "";
+    const readGenerated = element => [...element.attributes].some(({name}) => name.startsWith("data-"))
+        ? ["::before", "::after"].map(side => getComputedStyle(element, side).content).filter(each => each[0] === '"')
+        : [];
+    const walk = element => {
+        const {display, whiteSpace} = getComputedStyle(element);
+        if (display === "none" || element.matches("input[type=hidden]")) return;
+        const separator = /^(inline|contents)$/.test(display) && element.localName !== "br" ? "" : "\n";
+        const labels = [element.placeholder, element.alt, element.matches("select") && element.innerText];
+        const others = [...labels, ...readGenerated(element)].filter(each => each && typeof each === "string");
+        if (takesText(element)) boxes.push([element, describeField(element), others]);
+        else if (element.matches("input")) boxes.push([element, null, [element.value, ...others]]);
+        else if (others.length) boxes.push([element, null, others]);
+        if (element.matches("img, canvas, svg")) pictures.push(element);
+        text += separator;
+        for (const child of element.matches("textarea, select, iframe, noscript") ? [] : listChildren(element)) {
+            if (child.nodeType === 1) walk(child);
+            if (child.nodeType !== 3) continue;
+            nodes.push([child, text.length]);
+            text += whiteSpace.startsWith("pre") ? child.data : child.data.replace(/\s/g, " ");
         }
-        for (const each of root.querySelectorAll("*")) {
-            if (each.shadowRoot) walk(each.shadowRoot);
-            if (!each.matches(fields)) continue;
-            needsMask ||= !!each.value && each.matches(covered) && each.checkVisibility();
-            if (each.type !== "password") markup.push(each.value);
-            if (each.type !== "hidden" && !each.matches(covered)) read.push(each.value || each.placeholder);
-        }
+        text += separator;
     };
-    walk(document);
-    return [read.join("\\n"), markup.join("\\n"), needsMask];
+    if (document.documentElement) walk(document.documentElement);
+    window[Symbol.for("clusterspec capture")] = {nodes, boxes: boxes.map(([element]) => element), pictures};
+    const markup = listRoots().flatMap(root => [...root.children].map(child => child.outerHTML)).join("\n");
+    return [text.toWellFormed(), boxes.map(([, ...facts]) => facts), markup];
+}""")
+# A highlight follows its text through scrolling and animations, and changes no node. A square picture beside a secret
+# may be its QR code.
+_MASK_SCRIPT = """([spans, indexes, showsSecret]) => {
+    const state = window[Symbol.for("clusterspec capture")];
+    const ranges = spans.flatMap(([start, end]) => state.nodes
+        .filter(([node, offset]) => offset < end && offset + node.length > start)
+        .map(([node, offset]) => {
+            const range = new Range();
+            range.setStart(node, Math.max(start - offset, 0));
+            range.setEnd(node, Math.min(end - offset, node.length));
+            return range;
+        }));
+    const sheet = new CSSStyleSheet(), texts = ranges.map(String);
+    sheet.replaceSync("::highlight(clusterspec) {color: #f0f; background-color: #f0f; fill: #f0f}");
+    const roots = new Set(ranges.map(range => range.startContainer.getRootNode()).filter(root => root.styleSheets));
+    for (const root of roots) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
+    CSS.highlights.set("clusterspec", new Highlight(...ranges));
+    const isSquare = ({width, height}) => width >= 80 && Math.abs(width - height) <= width / 20;
+    const squares = state.pictures.filter(each => showsSecret && isSquare(each.getBoundingClientRect()));
+    const boxes = [...indexes.map(index => state.boxes[index]), ...squares];
+    for (const box of boxes) box.setAttribute("data-clusterspec-masked", "");
+    state.unmask = () => {
+        CSS.highlights.delete("clusterspec");
+        for (const root of roots) root.adoptedStyleSheets = root.adoptedStyleSheets.filter(each => each !== sheet);
+        for (const box of boxes) box.removeAttribute("data-clusterspec-masked");
+        return ranges.every((range, index) => range.startContainer.isConnected && String(range) === texts[index])
+            && boxes.every(box => box.isConnected);
+    };
 }"""
-"""Returns a frame's text, its markup, and whether a visible secret field is filled. Shadow DOM trees are included."""
+_UNMASK_SCRIPT = """() => window[Symbol.for("clusterspec capture")]?.unmask?.() ?? false"""
+"""Returns whether everything that was masked is still in place."""
 _TOTP_URI = re.compile(r"otpauth(?::|%3A)\S{1,300}?secret(?:=|%3D)[A-Za-z2-7]{16}")
 _TIMEOUT_MS = 5000.0
 _JPEG_QUALITY = 30
+_ATTEMPTS = 2
 
 
 @dataclass(frozen=True, slots=True)
 class Capture:
-    """An image that has not been checked yet, with the text and the markup of all frames."""
+    """An image that has not been checked yet, with the unmasked text and the markup of all frames."""
 
     image: bytes = field(repr=False)
     text: str = field(repr=False)
@@ -61,37 +109,108 @@ class Capture:
         return f"The page shows a secret: {', '.join(leaks)}" if leaks else self.image
 
 
-def capture_page(page: Page, *, is_small: bool = False) -> Capture | str:
+@dataclass(slots=True)
+class _Content:
+    """What a frame shows, divided into the secrets and the rest.
+
+    Attributes:
+        spans: The positions of the secrets in the text, in UTF-16 code units.
+        boxes: The indexes of the elements to mask as a whole.
+        shows_secret: Whether a secret is readable, unlike the dots of a password.
+
+    """
+
+    frame: Frame
+    markup: str
+    secrets: list[str] = field(default_factory=list[str])
+    spans: list[tuple[int, int]] = field(default_factory=list[tuple[int, int]])
+    boxes: list[int] = field(default_factory=list[int])
+    rest: list[str] = field(default_factory=list[str])
+    shows_secret: bool = False
+
+
+def capture_page(page: Page, redactor: Redactor, *, is_small: bool = False) -> Capture | str:
     """Take a screenshot, or return the reason why there is none.
 
-    The image is a PNG. With `is_small`, it is a JPEG that is taken without disturbing the running scenario.
+    The image is a PNG. With `is_small`, it is a JPEG that is taken without stopping the page's animations.
     """
     try:
-        started_at, contents = time.time(), _read_frames(page)
-        fields = [
-            frame.locator(_FIELDS).and_(frame.locator(SECRET_FIELDS)) for frame in list_loaded_frames(page)
-        ]
+        for _ in range(_ATTEMPTS):
+            if capture := _try_capture(page, redactor, is_small=is_small):
+                return capture
+    except BrowserError as error:
+        return f"The screenshot could not be taken: {type(error).__name__}"
+    return "A possible secret on the page changed while the screenshot was taken."
+
+
+def _try_capture(page: Page, redactor: Redactor, *, is_small: bool) -> Capture | None:
+    started_at, before = time.time(), _read_frames(page, redactor)
+    masked = [content for content in before if content.secrets]
+    mask = [content.frame.locator("[data-clusterspec-masked]") for content in masked]
+    try:
+        for content in masked:
+            content.frame.evaluate(_MASK_SCRIPT, [content.spans, content.boxes, content.shows_secret])
         if is_small:
-            # Masking modifies the page, so mask only if a secret field is filled.
-            mask = fields if any(needs_mask for _, _, needs_mask in contents) else []
             image = page.screenshot(
                 timeout=_TIMEOUT_MS, type="jpeg", quality=_JPEG_QUALITY, caret="initial", mask=mask
             )
         else:
-            mask, image = fields, page.screenshot(timeout=_TIMEOUT_MS, animations="disabled", mask=fields)
-        # The image may show the page from before or after a change, so keep the text of both.
-        if has_changed(page, started_at):
-            contents += _read_frames(page)
-    except BrowserError as error:
-        return f"The screenshot could not be taken: {type(error).__name__}"
-    texts, markups, needs_masks = zip(*dict.fromkeys(contents), strict=True)
-    if any(needs_masks) and not mask:
-        return "A field for a secret was filled while the screenshot was taken."
-    return Capture(image, "\n".join(dict.fromkeys(texts)), "\n".join(markups))
+            image = page.screenshot(timeout=_TIMEOUT_MS, animations="disabled", mask=mask)
+    finally:
+        intact = [_unmask(content.frame) for content in masked]
+    # The image may show the page from before or after a change, so both must be covered.
+    after = _read_frames(page, redactor) if has_changed(page, started_at) else before
+    if not all(intact) or _list_secrets(after) != _list_secrets(before):
+        return None
+    texts = dict.fromkeys(text for content in (*before, *after) for text in content.rest)
+    markups = dict.fromkeys(content.markup for content in (*before, *after))
+    return Capture(image, "\n".join(texts), "\n".join(markups))
 
 
-def _read_frames(page: Page) -> list[tuple[str, str, bool]]:
-    return [
-        cast("tuple[str, str, bool]", tuple(frame.evaluate(_READ_TEXT_SCRIPT, [_FIELDS, SECRET_FIELDS])))
-        for frame in list_loaded_frames(page) or [page.main_frame]
+def _unmask(frame: Frame) -> bool:
+    with suppress(BrowserError):  # the frame has navigated
+        return frame.evaluate(_UNMASK_SCRIPT)
+    return False
+
+
+def _list_secrets(contents: list[_Content]) -> list[str]:
+    return [secret for content in contents for secret in content.secrets]
+
+
+def _read_frames(page: Page, redactor: Redactor) -> list[_Content]:
+    readings: list[tuple[Frame, str, list[Any], str]] = [
+        (frame, *frame.evaluate(_READ_SCRIPT)) for frame in list_loaded_frames(page) or [page.main_frame]
     ]
+    fields = (page_secrets.Field(*facts) for _, _, boxes, _ in readings for facts, _ in boxes if facts)
+    values = [each.value for each in fields if each.is_secret and each.value]
+    contents: list[_Content] = []
+    for frame, text, boxes, markup in readings:
+        contents.append(content := _Content(frame, markup))
+        _divide_text(content, text, page_secrets.find_hidden_spans(text, values, redactor.text))
+        for index, (facts, others) in enumerate(boxes):
+            value, _, is_marked = facts or ("", (), False)
+            box_text = "\n".join([value] if value else others)
+            if value in values or page_secrets.find_hidden_spans(box_text, values, redactor.text):
+                content.secrets.append(box_text)
+                content.boxes.append(index)
+                content.shows_secret |= not is_marked
+            else:
+                content.rest.append(box_text)
+    return contents
+
+
+def _divide_text(content: _Content, text: str, spans: list[tuple[int, int]]) -> None:
+    position = units = 0
+    for start, end in spans:
+        kept, secret = text[position:start], text[max(start, position) : end]
+        content.rest.append(kept)
+        content.secrets.append(secret)
+        first_unit = units + _count_units(kept)
+        position, units = end, first_unit + _count_units(secret)
+        content.spans.append((first_unit, units))
+    content.rest.append(text[position:])
+    content.shows_secret = bool(spans)
+
+
+def _count_units(text: str) -> int:
+    return len(text.encode("utf-16-le")) // 2

@@ -1,8 +1,7 @@
 """Takes screenshots that contain no secrets.
 
-An image cannot be searched for secrets, so the page is searched first. Password and token fields are masked, and no
-screenshot is taken of a page that displays a known secret elsewhere. A TOTP seed counts anywhere in the DOM, because
-the page may show it as a QR code.
+An image cannot be searched for secrets, so the page is searched first, and what its text would hide is masked. A page
+with a TOTP seed anywhere in its DOM gets no screenshot, because it may show the seed as a QR code.
 """
 
 from __future__ import annotations
@@ -19,5 +18,5 @@ if TYPE_CHECKING:
 
 def take_screenshot(page: Page, redactor: Redactor) -> bytes | str:
     """A screenshot of the page (PNG), or the reason why there is none."""
-    capture = _captures.capture_page(page)
+    capture = _captures.capture_page(page, redactor)
     return capture if isinstance(capture, str) else capture.release(redactor)

@@ -9,14 +9,14 @@ from contextlib import suppress
 from typing import TYPE_CHECKING
 
 from clusterspec.probes import deadlines
-from clusterspec.probes.browser._dom import SECRET_FIELDS, build_script
+from clusterspec.probes.browser import page_secrets
 from clusterspec.probes.browser._page_text import list_loaded_frames
 from clusterspec.probes.browser._urls import format_url
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.redaction import _excerpts
 
 if TYPE_CHECKING:
-    from playwright.sync_api import Frame, Page
+    from playwright.sync_api import Page
 
     from clusterspec.probes.browser._matches import Kind
 
@@ -32,11 +32,6 @@ _ROLES: dict[Kind, tuple[str, ...]] = {
 }
 _NODE = re.compile(r"""^ *- ('?)([a-z]+)(?: ("(?:[^"\\\n]|\\.)*"))?""", re.MULTILINE)
 _LINK_TARGET = re.compile(r"^( *- /url: )(.*)", re.MULTILINE)
-_READ_SECRETS_SCRIPT = build_script("""selector => listRoots()
-    .flatMap(root => [...root.querySelectorAll(selector)])
-    .filter(field => field.type !== "hidden" && field.matches("input, textarea, [contenteditable]"))
-    .filter(field => !/^(checkbox|radio|submit|button)$/.test(field.type))
-    .map(field => tidy(readValue(field)))""")
 _OTHER_FIELD_NAMES_SCRIPT = """fields => fields
     .map(field => field.placeholder || (field.labels.length || field.ariaLabel ? "" : field.name)).filter(Boolean)"""
 _TEXT_FIELDS = "textarea, input:read-write"
@@ -45,29 +40,19 @@ _MAX_SUGGESTIONS, _MAX_NAME_LENGTH = 6, 60
 
 
 def read_tree(page: Page) -> str:
-    """Return the tree of each frame as YAML, without the values of secret fields and the tokens in links."""
+    """Return the tree of each frame as YAML, without secrets and without the tokens in links."""
     trees: list[str] = []
+    values: list[str] = []
     for frame in list_loaded_frames(page):
         with suppress(BrowserError):  # the frame is navigating
-            trees.append(f"# {format_url(frame.url)}\n{_read_frame_tree(frame)}\n")
-    return "".join(trees)
-
-
-def format_tree(page: Page) -> str:
-    """Return the tree for a report. Token-like words are hidden too, even if no step saved them as secrets."""
-    tree = read_tree(page)
-    return _excerpts.hide_possible_secrets(_excerpts.hide_known_secrets(tree, len(tree)))
-
-
-def _read_frame_tree(frame: Frame) -> str:
-    tree = frame.locator(":root").aria_snapshot(timeout=deadlines.scale_timeout(_TIMEOUT_MS))
-    # A field's value also appears in the accessible names of its table row and cell.
-    values: list[str] = frame.evaluate(_READ_SECRETS_SCRIPT, SECRET_FIELDS)
-    for value in sorted(filter(None, values), key=len, reverse=True):
-        escaped = json.dumps(value, ensure_ascii=False)[1:-1]
-        for spelling in (escaped.replace("'", "''"), escaped, value):
-            tree = re.sub(rf"(?<!\w){re.escape(spelling)}(?!\w)", "(not shown)", tree)
-    return _LINK_TARGET.sub(lambda match: match[1] + format_url(match[2].strip('"')), tree)
+            tree = frame.locator(":root").aria_snapshot(timeout=deadlines.scale_timeout(_TIMEOUT_MS))
+            values += page_secrets.list_secret_values(frame)
+            tree = _LINK_TARGET.sub(lambda match: match[1] + format_url(match[2].strip('"')), tree)
+            trees.append(f"# {format_url(frame.url)}\n{tree}\n")
+    # A field's value also appears, in quotes, in the accessible names of its table row and cell.
+    escaped = [json.dumps(" ".join(value.split()), ensure_ascii=False)[1:-1] for value in values]
+    spellings = (*values, *escaped, *(value.replace("'", "''") for value in escaped))
+    return page_secrets.hide_secrets("".join(trees), spellings)
 
 
 def suggest_controls(page: Page, kind: Kind, wanted: str) -> str:

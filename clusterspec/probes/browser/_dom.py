@@ -1,9 +1,5 @@
 """JavaScript helpers that traverse a page as it is rendered, following shadow roots and slots."""
 
-SECRET_FIELDS = (
-    "input[type=password], [name*=password i], [name*=token i], [name*=secret i], [id*=token i], [id*=secret i], "  # noqa: S105 - a selector
-    "[autocomplete*=password], [autocomplete=one-time-code], [name*=otp i], [data-clusterspec-secret]"
-)
 _HELPERS = r"""
     const STATE = Symbol.for("clusterspec");
     const tidy = text => (text ?? "").replace(/\s+/g, " ").trim();
@@ -42,6 +38,24 @@ _HELPERS = r"""
     };
     const isEditable = element => element.matches(":read-write") || !!element.editContext;
     const readValue = element => String(element.isContentEditable ? element.innerText : element.value ?? "");
+    const takesText = element => element.matches("textarea, [contenteditable]:not([contenteditable=false])")
+        || element.localName === "input"
+            && !/^(hidden|checkbox|radio|submit|button|reset|image|file)$/.test(element.type);
+    const isMarkedSecret = field => field.matches(`input[type=password], [autocomplete*=password],
+        [autocomplete=one-time-code], [autocomplete=cc-number], [autocomplete=cc-csc], [data-clusterspec-secret]`);
+    const listFieldNames = field => {
+        const ids = field.getAttribute("aria-labelledby")?.split(" ") ?? [];
+        const labels = [...field.labels ?? [], ...ids.map(id => field.getRootNode().getElementById?.(id))]
+            .filter(Boolean);
+        // Many forms put a label before its field without connecting them.
+        const before = listAncestors(field).slice(0, 3).map(each => each.previousElementSibling).find(Boolean);
+        const isCaption = before?.textContent.length < 60 && !before.querySelector("input, textarea");
+        const texts = (labels.length || !isCaption ? labels : [before])
+            .map(each => readText(each, "textarea, select, button"));
+        const attributes = ["aria-label", "placeholder", "title", "name", "id"].map(name => field.getAttribute(name));
+        return [...texts, ...attributes].map(tidy).filter(Boolean);
+    };
+    const describeField = field => [readValue(field), listFieldNames(field), isMarkedSecret(field)];
     const listDialogs = () => listRoots()
         .flatMap(root => [...root.querySelectorAll(
             "dialog[open], [role=dialog], [role=alertdialog], [aria-modal=true], .modal")])

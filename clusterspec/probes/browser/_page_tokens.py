@@ -10,6 +10,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.redaction import names
 from clusterspec.text import encode_base64
 
 if TYPE_CHECKING:
@@ -18,9 +19,6 @@ if TYPE_CHECKING:
     from clusterspec.probes.browser._login.request import LoginRequest
     from clusterspec.probes.browser.screens import Window
 
-_TOKEN_HEADER = re.compile(
-    r"authorization|x-(?![\w-]*[cx]srf)(?:[\w-]+-)?(?:auth|authorization|token|api-?key)"
-)
 _NAMED_TOKEN = re.compile(r'token="([^"]+)"', re.IGNORECASE)
 _SOCKET_TOKEN = re.compile(r'"access_?token"\s*:\s*"([\w.~+/=-]+)"', re.IGNORECASE)
 """A WebSocket cannot have headers, so a page such as Home Assistant's sends its bearer token in a message."""
@@ -95,7 +93,7 @@ class PageTokens:
             for name, value in request.headers.items():
                 # At a token endpoint, Basic authentication identifies the OAuth client instead of the user.
                 is_client = value.startswith("Basic ") and "token" in urlsplit(request.url).path
-                if _TOKEN_HEADER.fullmatch(name) and not is_client:
+                if names.is_login_header(name) and not is_client:
                     self._remember(request.url, name, value)
 
     def _on_response(self, response: Response) -> None:

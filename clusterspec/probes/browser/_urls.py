@@ -1,14 +1,17 @@
 """Format a page's URL for display, keeping only the query and fragment parts that cannot be secret."""
 
 import re
+from urllib.parse import unquote_plus
 
-_SENSITIVE_NAME = re.compile(
-    r"code|state|token|key|sig|pass|pw|secret|auth|sess|sid|nonce|otp|pin|ticket|hash|[cx]srf|cred|invit|^.$",
-    re.IGNORECASE,
-)
+from clusterspec.probes.browser.page_secrets import UNIQUE_VALUE
+from clusterspec.redaction import names
+
 _NAME = re.compile(r"[\w.\[\]-]{1,30}")
-_WORD = r"(?:[a-z]{1,16}(?:[A-Z][a-z]{2,15}){0,2}|[A-Z][a-z]{1,15}|[A-Z]{1,8}|\d{1,5})"
-_PLAIN_VALUE = re.compile(rf"(?:{_WORD}(?:[_.-]{_WORD}){{0,2}})?")
+_WORD = r"[a-z]{1,16}(?:[A-Z][a-z]{2,15}){0,2}|[A-Z][a-z]{1,15}|[A-Z]{1,8}|\d{1,5}"
+_PART = rf"(?:{UNIQUE_VALUE.pattern}|{_WORD})"
+_PLAIN_TEXT = rf"(?:{_PART}(?:[_. -]{_PART}){{0,2}})?"
+_PLAIN_VALUE = re.compile(rf"{_PLAIN_TEXT}|(?:/{_PLAIN_TEXT}){{1,4}}")
+"""Up to three words or small numbers, or a short path of those."""
 
 
 def format_url(url: str) -> str:
@@ -27,5 +30,5 @@ def format_url(url: str) -> str:
 
 def _format_parameter(parameter: str) -> str:
     name, separator, value = parameter.partition("=")
-    is_plain = separator and _NAME.fullmatch(name) and _PLAIN_VALUE.fullmatch(value)
-    return parameter if is_plain and not _SENSITIVE_NAME.search(name) else "…"
+    is_plain = separator and _NAME.fullmatch(name) and _PLAIN_VALUE.fullmatch(unquote_plus(value))
+    return parameter if is_plain and not names.may_be_secret_parameter(name) else "…"

@@ -15,7 +15,7 @@ from urllib.parse import urlsplit
 
 from clusterspec import extras
 from clusterspec.probes import deadlines
-from clusterspec.probes.browser import _launch, priority, stored_secrets, trust
+from clusterspec.probes.browser import _launch, page_secrets, priority, stored_secrets, trust
 from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
 from clusterspec.probes.browser.socks import LOOPBACK, SocksRelay
 from clusterspec.probes.outcomes import (
@@ -165,12 +165,13 @@ class Visitor:
         return tuple(self._console)
 
     def secrets(self) -> Iterator[tuple[str, str]]:
-        """Yield the name and value of each session cookie and stored token."""
+        """Yield the name and value of each session cookie, stored token and credential in a field."""
         with suppress(BrowserError):
             for cookie in self.context.cookies():
                 if stored_secrets.is_secret_cookie(cookie):
                     yield f"the cookie {cookie.get('name')}", cookie.get("value", "")
         for page in self.context.pages:
+            yield from page_secrets.list_credentials(page)
             with suppress(BrowserError):
                 for name, value in page.evaluate(
                     "() => [localStorage, sessionStorage].flatMap(Object.entries)"

@@ -8,11 +8,12 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
+from clusterspec.redaction import names
+
 if TYPE_CHECKING:
     from playwright.sync_api import Cookie
 
 _LONG_COOKIE_LENGTH = 24
-_SECRET_NAME = re.compile(r"sess|token|auth|jwt|sid\b|secret|[cx]srf|api.?key", re.IGNORECASE)
 _OPAQUE_VALUE = re.compile(r"(?=.*[\dA-Z])[\w.+/=%:|~-]{16,}")
 _RETURN_ADDRESS = re.compile(r"(?:/|%2F)[a-z0-9._~-]*(?:$|[/?]|%2F|%3F)|https?(?::|%3A)")
 _EMBEDDED_TOKEN = re.compile(
@@ -35,7 +36,7 @@ def find_tokens(name: str, value: str) -> list[str]:
     """Return the tokens in an entry of localStorage or sessionStorage."""
     unquoted = value.strip('"')
     if (
-        _SECRET_NAME.search(name)
+        names.may_be_secret(name)
         and _OPAQUE_VALUE.fullmatch(unquoted)
         and not _RETURN_ADDRESS.match(unquoted)
     ):

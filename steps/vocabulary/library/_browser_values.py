@@ -8,8 +8,8 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING
 
 from clusterspec.inventory.users import get_origin
-from clusterspec.probes.browser import elements, page_checks
-from clusterspec.probes.browser._dom import SECRET_FIELDS, build_script
+from clusterspec.probes.browser import elements, page_checks, page_secrets
+from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._matches import has_row
 from clusterspec.probes.browser._page_text import ELEMENT_EDGE, list_loaded_frames, read_page_texts
 from clusterspec.probes.browser.screens import Screen
@@ -35,9 +35,9 @@ _SAVED_AS = (
     rf"is saved as (?P<secret>the secret )?{capture_quoted('save_as')}(?: for {capture_quoted('host')})?"
 )
 _IS_OPAQUE_SCRIPT = "elements => elements.some(each => each.checkVisibility({opacityProperty: true}))"
-_READ_ELEMENT_SCRIPT = build_script("""(element, secretFields) => [
+_READ_ELEMENT_SCRIPT = build_script("""element => [
     element.matches("input, textarea, select") ? element.value : tidy(readText(element)),
-    element.matches("input, textarea") && element.matches(secretFields),
+    takesText(element) ? describeField(element) : null,
     location.href,
 ]""")
 
@@ -167,7 +167,8 @@ def save_element_text(
         )
         if len(matches) != 1:
             return f"{len(matches)} such elements were found; {page_checks.describe_text(screen)}"
-        text, is_masked, url = matches[0].evaluate(_READ_ELEMENT_SCRIPT, SECRET_FIELDS)
+        text, field, url = matches[0].evaluate(_READ_ELEMENT_SCRIPT)
+        is_masked = field and page_secrets.Field(*field).is_secret
         if text:
             _save(
                 journey, save_as, text, url, host, is_secret=bool(secret or is_masked or is_secret_name(name))

@@ -29,6 +29,7 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web._bodies import MAX_BODY_BYTES, read_available
 from clusterspec.probes.web._csrf import is_csrf_rejection
 from clusterspec.probes.web.http import Response
+from clusterspec.redaction import names
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.journey import (
     Account,
@@ -41,10 +42,6 @@ from clusterspec.text import encode_base64
 
 READING_METHODS = ("GET", "HEAD", "OPTIONS", "PROPFIND")
 METHOD_OVERRIDE_HEADERS = frozenset({"x-http-method-override", "x-http-method", "x-method-override"})
-_SECRET_NAME = re.compile(
-    r"(?i)(?:pass(?:word|wd|phrase)|(?<!page)(?<!page_)(?<!next)(?<!next_)token|secret|jwt|cookie|authorization"
-    r"|(?:private|api|access|secret)[-_]?key)(?:\W|\[-?\d+\])*$"
-)
 _CSRF_HEADER = re.compile(r"[cx]srf|anti.?forgery|authenticity|crumb|request.?(?:verification.?)?token")
 _NON_USER_HEADER = re.compile(r"cookie|proxy-authorization|cf-access-client-\w+")
 """Headers whose secret is the session itself, or is meant for a proxy."""
@@ -57,8 +54,10 @@ _MIN_SESSION_COOKIE_LENGTH = 16
 
 
 def is_secret_name(name: str) -> bool:
-    """Return whether the name of a header, field or saved value suggests a secret. Pagination tokens do not."""
-    return _SECRET_NAME.search(name) is not None
+    """Return whether a header, a saved value or the last field of a selector has the name of a secret."""
+    name = re.sub(r"(?:\W|\[-?\d+\])*$", "", name)
+    # A bare "key" or "session" is too often an ordinary identifier, which a later step puts in a URL.
+    return names.is_credential(name) or name.lower().endswith(("cookie", "authorization"))
 
 
 @dataclass(frozen=True, slots=True)

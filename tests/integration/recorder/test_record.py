@@ -229,7 +229,7 @@ def use_every_control(person, word):
 
 def test_recorded_journey_has_no_secret_and_replays_with_the_same_effects(suite):
     board, file = suite.board, suite.folder / "features/a_member_tidies_up.feature"
-    with record(suite, "--name", "A member tidies up", "--no-replay") as (process, person, word):
+    with record(suite, "--name", "A member tidies up") as (process, person, word):
         use_every_control(person, word)
         person.click("next", effect="second")
         person.point("heading")
@@ -243,6 +243,7 @@ def test_recorded_journey_has_no_secret_and_replays_with_the_same_effects(suite)
         output, errors = process.communicate(timeout=120)
     assert (process.returncode, read_steps(file)) == (0, EXPECTED), errors
     assert "clusterspec run --watch a-member-tidies-up" in output
+    assert "The recording was not replayed." in output  # there is no terminal on which to ask
     stored = "".join(path.read_text(errors="replace") for path in suite.folder.rglob("*") if path.is_file())
     assert not [secret for secret in (PASSWORD, TYPED_SECRET) if secret in output + errors + stored]
 
@@ -280,7 +281,7 @@ def write_a_note(person, word, upload, file):
 def test_recording_is_repaired_by_its_replay_and_its_cleanup_spares_the_owner(suite):
     board, file = suite.board, suite.folder / "features/adds_a_note.feature"
     (upload := suite.folder / "minutes.txt").write_text("Minutes")
-    with record(suite, "--name", "Adds a note", path="/notes") as (process, person, word):
+    with record(suite, "--name", "Adds a note", "--replay", path="/notes") as (process, person, word):
         write_a_note(person, word, upload, file)
         loads = board.loads
         person.do("key", "F4")
@@ -310,7 +311,7 @@ def test_replay_names_the_step_at_which_it_stops(suite):
     board, file = suite.board, suite.folder / "features/recorded_journey.feature"
     with (suite.folder / "inventory.toml").open("a") as inventory:
         inventory.write('[timeouts]\nwebsite_answers = "10s"\n')
-    with record(suite) as (process, person, word):
+    with record(suite, "--replay") as (process, person, word):
         person.click("title")
         person.do("type", f"Milk {word}\r")
         person.wait_for(f"add Milk {word}")
