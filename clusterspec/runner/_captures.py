@@ -23,9 +23,10 @@ if TYPE_CHECKING:
     from clusterspec.redaction.redactor import Redactor
 
 # Returns a frame's rendered text, its boxes and its markup. A box is an element whose text has no node, such as a
-# field, and which can only be masked as a whole. The nodes and the boxes stay in the page for `_MASK_SCRIPT`.
+# field, or which a highlight cannot cover. The nodes and the boxes stay in the page for `_MASK_SCRIPT`.
 _READ_SCRIPT = build_script(r"""() => {
     const nodes = [], boxes = [], pictures = [];
+    const UNREAD = "textarea, select, text, iframe, noscript";
     let text = "";
     const readGenerated = element => [...element.attributes].some(({name}) => name.startsWith("data-"))
         ? ["::before", "::after"].map(side => getComputedStyle(element, side).content).filter(each => each[0] === '"')
@@ -34,14 +35,14 @@ _READ_SCRIPT = build_script(r"""() => {
         const {display, whiteSpace} = getComputedStyle(element);
         if (display === "none" || element.matches("input[type=hidden]")) return;
         const separator = /^(inline|contents)$/.test(display) && element.localName !== "br" ? "" : "\n";
-        const labels = [element.placeholder, element.alt, element.matches("select") && element.innerText];
+        const labels = [element.placeholder, element.alt, element.matches("select, text") && element.textContent];
         const others = [...labels, ...readGenerated(element)].filter(each => each && typeof each === "string");
         if (takesText(element)) boxes.push([element, describeField(element), others]);
         else if (element.matches("input")) boxes.push([element, null, [element.value, ...others]]);
         else if (others.length) boxes.push([element, null, others]);
         if (element.matches("img, canvas, svg")) pictures.push(element);
         text += separator;
-        for (const child of element.matches("textarea, select, iframe, noscript") ? [] : listChildren(element)) {
+        for (const child of element.matches(UNREAD) ? [] : listChildren(element)) {
             if (child.nodeType === 1) walk(child);
             if (child.nodeType !== 3) continue;
             nodes.push([child, text.length]);
@@ -67,7 +68,8 @@ _MASK_SCRIPT = """([spans, indexes, showsSecret]) => {
             return range;
         }));
     const sheet = new CSSStyleSheet(), texts = ranges.map(String);
-    sheet.replaceSync("::highlight(clusterspec) {color: #f0f; background-color: #f0f; fill: #f0f}");
+    sheet.replaceSync(`::highlight(clusterspec) {color: transparent; background-color: #f0f}
+        * {text-shadow: none !important}`);
     const roots = new Set(ranges.map(range => range.startContainer.getRootNode()).filter(root => root.styleSheets));
     for (const root of roots) root.adoptedStyleSheets = [...root.adoptedStyleSheets, sheet];
     CSS.highlights.set("clusterspec", new Highlight(...ranges));
@@ -193,6 +195,8 @@ def _read_frames(page: Page, redactor: Redactor) -> list[_Content]:
             if value in values or page_secrets.find_hidden_spans(box_text, values, redactor.text):
                 content.secrets.append(box_text)
                 content.boxes.append(index)
+                # Many passwords have the form of a TOTP seed, and this one is masked.
+                content.markup = content.markup.replace(f'value="{value}"', "")
                 content.shows_secret |= not is_marked
             else:
                 content.rest.append(box_text)
