@@ -1,7 +1,7 @@
 """The firewall on kind's nodes, and the record of what it has dropped.
 
-Nothing reaches a private network. With `throwaway.internet`, only the nodes and the pods that fetch the GitOps sources
-reach the whole internet. The hostnames of that setting are resolved once, and CoreDNS then gives pods those addresses.
+Nothing reaches a private network. Only the nodes and the pods that fetch the GitOps sources reach the whole internet.
+The hostnames of `throwaway.internet` are resolved once, and CoreDNS then gives pods those addresses.
 """
 
 import re
@@ -46,14 +46,14 @@ class Firewall:
     def install(self, server: tuple[str, int]) -> None:
         """Add the rules. `server` is the address and port of the Git server."""
         settings = self._settings
-        hosts = [entry for entry in settings.internet or () if isinstance(entry, str)]
+        hosts = [entry for entry in settings.internet if isinstance(entry, str)]
         addresses_by_host = self._resolve(hosts)
         for host in (host for host in hosts if host not in addresses_by_host):
             raise UserError(f"throwaway.internet lists {host}, which has no IPv4 address", "correct the name")
-        public = [str(entry) for entry in settings.internet or () if isinstance(entry, IPv4Network)]
+        public = [str(entry) for entry in settings.internet if isinstance(entry, IPv4Network)]
         public += sorted(address for addresses in addresses_by_host.values() for address in addresses)
         local = [*self._engine.list_addresses(), *self._read_subnets("podSubnet"), *map(str, settings.egress)]
-        script = build_script(local, None if settings.internet is None else public, server)
+        script = build_script(local, public, server)
         self._engine.run_on_nodes(["sh", "-ec", "\n".join(script)])
         corefile = get_mapping(self._api.get("the settings of CoreDNS", COREDNS) or {}, "data")["Corefile"]
         send(
@@ -65,7 +65,7 @@ class Firewall:
         """Open the internet to exactly the current pods that fetch sources. TCP repeats their first packets."""
         addresses = {get_mapping(pod, "status").get("podIP", "") for pod in pods if _is_fetcher(pod)}
         addresses = {address for address in addresses if "." in address}
-        if self._settings.internet is None or addresses == self._fetchers:
+        if addresses == self._fetchers:
             return
         rules = [f"-A {_FETCHERS} -s {shlex.quote(address)} -j ACCEPT" for address in sorted(addresses)]
         script = "\n".join(f"{_IPTABLES} {rule}" for rule in (f"-F {_FETCHERS}", *rules))
@@ -102,7 +102,7 @@ class Firewall:
         settings = self._settings
         if is_within(address, PRIVATE_NETWORKS):
             return not is_within(address, settings.egress)
-        if settings.internet is None or source in self._fetchers or host in settings.internet:
+        if source in self._fetchers or host in settings.internet:
             return False
         networks = [entry for entry in settings.internet if isinstance(entry, IPv4Network)]
         return not is_within(address, [*settings.egress, *networks])
@@ -157,10 +157,8 @@ def _extend_corefile(corefile: str, addresses_by_host: Mapping[str, Collection[s
     return corefile.replace("{", f"{{\n    {_LOG_DIRECTIVE}{hosts}", 1)
 
 
-def build_script(
-    local: Sequence[str], public: Sequence[str] | None, server: tuple[str, int]
-) -> Iterator[str]:
-    """Yield the shell commands for a node. Pods reach `local`, and `public` unless it is private; None is any.
+def build_script(local: Sequence[str], public: Sequence[str], server: tuple[str, int]) -> Iterator[str]:
+    """Yield the shell commands for a node. Pods reach `local`, and `public` unless it is private.
 
     In mangle's POSTROUTING, a Service address has been translated, the source is not yet masqueraded, and no rule of
     kube-proxy or the CNI plugin can accept a packet first.
@@ -177,11 +175,10 @@ def build_script(
     yield "while read -r key address _; do case $key:$address in nameserver:*.*.*.*)"
     yield f'{rule} -d "$address" -p udp --dport 53 -j RETURN;; esac; done </etc/resolv.conf'
     yield from (f"{rule} -d {network} -j {_DROP}" for network in PRIVATE_NETWORKS)
-    if public is not None:
-        yield f"{rule} -m addrtype --src-type LOCAL -j RETURN"
-        yield from (f"{rule} -d {shlex.quote(network)} -j RETURN" for network in public)
-        yield f"{rule} -j {_FETCHERS}"
-        yield f"{rule} -j {_DROP}"
+    yield f"{rule} -m addrtype --src-type LOCAL -j RETURN"
+    yield from (f"{rule} -d {shlex.quote(network)} -j RETURN" for network in public)
+    yield f"{rule} -j {_FETCHERS}"
+    yield f"{rule} -j {_DROP}"
     yield f"{_IPTABLES} -I POSTROUTING -o eth0 -j {_CHAIN}"
     # The global IPv6 addresses of a LAN look like those of the internet, so IPv6 stays inside the cluster.
     yield "if grep -qs '^[^f].* eth0$\\|^f[cd].* eth0$' /proc/net/if_inet6; then"

@@ -102,7 +102,7 @@ def make_plan(
     request = request or Request(settings.applications)
     if request.changed_since is not None:
         tree = export_revision(checkout, request.changed_since, folder / "revision")
-        earlier = read_layout(tree, folder / "earlier", rewriter.original.root, placeholders)
+        earlier = read_layout(tree, folder / "earlier", rewriter.original.root, placeholders, rewriter.copy)
         # Its applications would look removed, which leaves nothing to test.
         for unread in rewriter.original.list_new_errors(earlier.deployment):
             raise UserError(f"{unread.place} no longer renders: {unread.why}", "correct it")
@@ -121,9 +121,11 @@ def export_revision(checkout: Path, reference: str, folder: Path) -> Path:
     return folder
 
 
-def read_layout(tree: Path, folder: Path, root: str, placeholders: Placeholders) -> Layout:
+def read_layout(
+    tree: Path, folder: Path, root: str, placeholders: Placeholders, later: working_tree.Copy | None = None
+) -> Layout:
     """Render a tree with the same generated values as a plan, for `list_changed`. Raises UserError."""
-    copy = working_tree.copy_working_tree(tree, folder / "copy")
+    copy = working_tree.copy_working_tree(tree, folder / "copy", later)
     sops.replace_encrypted_values(copy, placeholders)
     try:
         return Layout(read_with_variables(copy, root, placeholders))

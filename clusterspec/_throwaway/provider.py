@@ -21,7 +21,7 @@ from clusterspec._throwaway import first_steps, installing, serving, states
 from clusterspec._throwaway.engines import Engine
 from clusterspec._throwaway.placeholders import announce_secrets
 from clusterspec._throwaway.plan import Plan, make_plan
-from clusterspec._throwaway.restrictions import Guard
+from clusterspec._throwaway.restrictions import Guard, require_consent
 from clusterspec._throwaway.revisions import Planner, Revisions
 from clusterspec._throwaway.routing import IngressVantage
 from clusterspec._throwaway.selection import NothingSelected, Request
@@ -119,6 +119,7 @@ class ThrowawayProvider:
         session, workspace = self._session, self._workspace
         if session.plan is not None:
             return
+        require_consent(self._settings)
         try:
             session.resources.enter_context(workspace.claim())
         except OSError as error:

@@ -13,7 +13,7 @@ from clusterspec._throwaway.engines import Engine
 from clusterspec._throwaway.surroundings import send
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway
-from clusterspec.inventory.problem import UserError
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._pods import list_container_statuses
 from clusterspec.probes.cluster.kubeapi import Api
@@ -25,6 +25,7 @@ from clusterspec.text import join_with_and
 _ADDRESSES_FILE, _DROPS_FILE = "addresses.json", "dropped.json"
 _WEBHOOK_TIMEOUT_SECONDS = 8  # below the timeout of `Api`, so that the API server reports the cause
 _ACTIVATION_SECONDS = 30.0
+_WHOLE_INTERNET = ip_network("0.0.0.0/0")
 _TOLERATED_RESTARTS = 4
 """An application may exit until its database is up. Four restarts take over a minute."""
 _AGENT_START_SECONDS, _START_SECONDS = 60.0, 240.0
@@ -99,6 +100,15 @@ def _advise_on_drops(addresses_by_destination: Mapping[str, str]) -> str:
     return f"If they cannot affect production, add to [throwaway]: {lines}"
 
 
+def require_consent(settings: Throwaway) -> None:
+    """Refuse a cluster on which no firewall can be installed, unless the user has accepted that."""
+    if settings.create and not settings.open_network:
+        raise Refusal(
+            "the cluster of throwaway.create gets no firewall, so its pods could reach production and the internet",
+            "remove create and delete to use kind, or accept that by adding to [throwaway]: open_network = true",
+        )
+
+
 def list_warnings(settings: Throwaway) -> list[str]:
     """Return the sentences about the protection that these settings do without."""
     warnings = [
@@ -106,10 +116,8 @@ def list_warnings(settings: Throwaway) -> list[str]:
     ]
     if settings.create:
         warnings.append("The cluster is created by throwaway.create, so its egress is not blocked.")
-    elif settings.internet is None:
-        warnings.append(
-            "Every pod can reach the internet. To prevent that, add to [throwaway]: internet = []"
-        )
+    elif _WHOLE_INTERNET in settings.internet:
+        warnings.append("Every pod can reach the internet (throwaway.internet).")
     return warnings
 
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
 from pathlib import Path
 
-from clusterspec._throwaway import editing, omissions, overrides, working_tree
+from clusterspec._throwaway import editing, git_filters, omissions, overrides, working_tree
 from clusterspec._throwaway.applications import Layout, list_changed, name_member
 from clusterspec._throwaway.deployment import Deployment
 from clusterspec._throwaway.placeholders import DEFAULT_DOMAIN, Placeholders
@@ -83,6 +83,9 @@ class Planner:
         except UserError as error:
             return Revisions(name, tree, None, new.layout, obstacle=error.says)
         files = _list_changed_files(tree, self.checkout, {*old.copy.names, *new.copy.names})
+        commit = revision.find(self.checkout, reference).commit
+        unchanged = git_filters.list_unchanged(self.checkout, commit, old.copy.filtered.keys() & files)
+        files = tuple(file for file in files if file not in unchanged)
         revisions = Revisions(name, tree, old.layout, new.layout, files)
         # The objects of a broken folder are missing, which must not be taken for their removal.
         if errors := tuple(_list_render_errors(old.original, new.original, files)):
@@ -159,7 +162,7 @@ class Planner:
 
     def _read_earlier(self, tree: Path, new: Rewriter) -> Rewriter:
         """The settings are those of the working tree, so they may name what the earlier revision lacks."""
-        files = working_tree.copy_working_tree(tree, self.folder / "earlier/copy")
+        files = working_tree.copy_working_tree(tree, self.folder / "earlier/copy", new.copy)
         placeholders = copy.copy(new.placeholders)
         new_files = {*new.copy.names} - {*files.names}
         placeholders.given = {

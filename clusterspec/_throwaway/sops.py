@@ -5,7 +5,7 @@ import re
 from collections.abc import Mapping
 from typing import Any
 
-from clusterspec._throwaway import yaml_files
+from clusterspec._throwaway import filtered_files, yaml_files
 from clusterspec._throwaway.placeholders import Placeholders
 from clusterspec._throwaway.working_tree import AGE_KEY, PRIVATE_KEY, TLS_KEY, Copy, describe_access
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
@@ -25,8 +25,10 @@ _VALUES_BY_TYPE = {"int": 1, "float": 1.0, "bool": False}  # placeholders for ty
 
 def replace_encrypted_values(copy: Copy, placeholders: Placeholders) -> dict[str, str]:
     """Write generated values in place of encrypted values and decryption keys. Return what changed, by file."""
-    replaced: dict[str, str] = {}
+    replaced = filtered_files.generate_files(copy, placeholders)
     for name, original in copy.iter_texts():
+        if name in copy.filtered:
+            continue
         text = AGE_KEY.sub(lambda _: placeholders.get_age_key(), original)
         if "ENC[AES256_GCM," in text and "lastmodified" in text:  # a key of the SOPS metadata
             copy.write(name, _replace_in_file(name, text, placeholders))

@@ -12,7 +12,7 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec import userfiles
-from clusterspec._throwaway import yaml_files
+from clusterspec._throwaway import git_filters, yaml_files
 from clusterspec._throwaway.placeholders import generate_private_key
 from clusterspec.inventory.problem import UserError
 from clusterspec.repository.reading import files, limits
@@ -49,9 +49,19 @@ _ACCESS_FILES = {
         r'\A\s*\{[^{}]*"terraform_version" ?:|^ {0,2}"terraform_version": ', re.MULTILINE
     ),
 }
+"""The patterns for YAML files only matter if a file cannot be parsed, as with a template or a merge conflict."""
+_ACCESS_FIELD = re.compile(r"\b(contexts|users|machine|certs)[\"']?\s*:")
 _KEY_KINDS = frozenset({"an SSH key", PRIVATE_KEY})
 _BASE64 = re.compile(rb"[A-Za-z0-9+/=\s]+")
 _BYTE_ORDER_MARKS = b"\xef\xbb\xbf\xff\xfe"
+
+
+@dataclass(frozen=True, slots=True)
+class FilteredFile:
+    """A file that a Git filter encrypts. `text` is its content in the working tree, or "" if that is binary."""
+
+    filter: str
+    text: str = field(repr=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -62,6 +72,7 @@ class Copy:
         names: The regular files, relative to `root`.
         links: The symbolic links, whose targets are all in the copy.
         omitted: The reason for each file that was not copied.
+        filtered: The files that a Git filter encrypts. They are empty until `filtered_files` generates their values.
         outputs: The results of Kustomize, because a plan renders the copy after each round of edits.
 
     """
@@ -70,6 +81,7 @@ class Copy:
     names: list[str] = field(default_factory=list[str])
     links: list[str] = field(default_factory=list[str])
     omitted: dict[str, str] = field(default_factory=dict[str, str])
+    filtered: dict[str, FilteredFile] = field(default_factory=dict[str, FilteredFile])
     outputs: dict[bytes, RenderOutput] = field(default_factory=dict[bytes, RenderOutput], repr=False)
 
     def iter_texts(self) -> Iterator[tuple[str, str]]:
@@ -100,16 +112,23 @@ class Copy:
         self.write(name, yaml_files.format_file(name, documents))
 
 
-def copy_working_tree(checkout: Path, destination: Path) -> Copy:
-    """Copy the files that Git does not ignore, including those of submodules. Raises UserError."""
+def copy_working_tree(checkout: Path, destination: Path, later: Copy | None = None) -> Copy:
+    """Copy the files that Git does not ignore, including those of submodules. Raises UserError.
+
+    An exported revision has its filtered files in encrypted form. They take their structure from the `later` copy.
+    """
     checkout, copy = checkout.resolve(), Copy(destination)
     try:
         names, links = _list_entries(checkout, "", copy.omitted)
         sizes = {name: (checkout / name).stat().st_size for name in names}
         _check_total_size(checkout, sum(size for size in sizes.values() if size <= MAX_FILE_BYTES))
         destination.mkdir(parents=True)
+        filters = git_filters.find_encrypted(checkout, names)
         for name, size in sizes.items():
-            _copy_file(checkout, name, size, copy)
+            if later and name in later.filtered:
+                _withhold_file(name, later.filtered[name], copy)
+            else:
+                _copy_file(checkout, name, size, copy, filters.get(name, ""))
         for name in links:
             # An absolute link would lead back into the checkout.
             link = checkout / name
@@ -151,7 +170,7 @@ def _check_total_size(checkout: Path, size: int) -> None:
         )
 
 
-def _copy_file(checkout: Path, name: str, size: int, copy: Copy) -> None:
+def _copy_file(checkout: Path, name: str, size: int, copy: Copy, git_filter: str) -> None:
     if size > MAX_FILE_BYTES:
         copy.omitted[name] = f"it is larger than {MAX_FILE_BYTES // limits.MIB} MiB"
         return
@@ -165,15 +184,24 @@ def _copy_file(checkout: Path, name: str, size: int, copy: Copy) -> None:
     if access_kind and not secret_key:
         copy.omitted[name] = f"it is {access_kind}"
         return
+    if git_filter and (not secret_key or secret_key == TLS_KEY):
+        _withhold_file(name, FilteredFile(git_filter, _read_text(checkout / name) or ""), copy)
+        return
     # Kustomize needs the file. The key of a TLS Secret must also match its certificate.
     if secret_key and secret_key != TLS_KEY:
         key = _get_substitute_key(name)
         replaced, count = _PEM_KEY.subn(lambda _: key, text)
-        content = (replaced if count else key).encode("latin-1")
+        content = (replaced if count and not git_filter else key).encode("latin-1")
         copy.omitted[name] = f"it is {access_kind}, so a generated key takes its place"
     (copy.root / name).parent.mkdir(parents=True, exist_ok=True)
     (copy.root / name).write_bytes(content)
     copy.names.append(name)
+
+
+def _withhold_file(name: str, file: FilteredFile, copy: Copy) -> None:
+    (copy.root / name).parent.mkdir(parents=True, exist_ok=True)
+    copy.write(name, "")
+    copy.filtered[name] = file
 
 
 @cache
@@ -209,7 +237,32 @@ def _decode_any(content: bytes) -> str:
 
 def describe_access(text: str) -> str:
     """Return which kind of key or access file a text is, such as "a kubeconfig"; "" for any other text."""
-    return next((access_kind for access_kind, pattern in _ACCESS_FILES.items() if pattern.search(text)), "")
+    if matched := next((kind for kind, pattern in _ACCESS_FILES.items() if pattern.search(text)), ""):
+        return matched
+    # The text may have been decoded as Latin-1, which yields characters that YAML forbids.
+    documents = (
+        yaml_files.parse_if_valid(re.sub(r"[^\t\n -~]", "?", text)) if _ACCESS_FIELD.search(text) else []
+    )
+    return next(filter(None, map(_describe_document, documents)), "")
+
+
+def _describe_document(document: Any) -> str:
+    def is_plain(*path: str) -> bool:
+        value = get(document, *path, default="")
+        return bool(value) and not value.startswith(("ENC[", "${", "{{"))
+
+    if any(
+        get(context, "key") or get(context, "auth")
+        for context in get(document, "contexts", default={}).values()
+    ):
+        return "a talosconfig"
+    users = iter_mappings(get(document, "users"))
+    is_config = get(document, "kind") == "Config" or get(document, "clusters") is not None
+    if is_config and any(isinstance(user.get("user"), dict) for user in users):
+        return "a kubeconfig"
+    if is_plain("machine", "token") or is_plain("machine", "ca", "key"):
+        return "a Talos machine configuration"
+    return "a Talos secrets bundle" if is_plain("certs", "os", "key") else ""
 
 
 def _read_text(file: Path) -> str | None:

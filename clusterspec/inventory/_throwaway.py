@@ -129,9 +129,9 @@ class Throwaway(Table):
     """hostnames outside the cluster to which scenarios may connect directly"""
     egress: tuple[kinds.Network, ...] = ()
     """with kind: private networks that the cluster may reach, such as a registry mirror's `"192.168.1.5/32"`"""
-    internet: tuple[Destination, ...] | None = None
-    """with kind: the public hostnames and networks that pods may reach. Nodes and the controllers that fetch sources
-    reach all. If the key is missing, so does every pod, and the run warns"""
+    internet: tuple[Destination, ...] = ()
+    """with kind: the public hostnames and networks that pods may reach; `"0.0.0.0/0"` is the whole internet. Nodes and
+    the controllers that fetch sources reach all"""
     host_access: tuple[kinds.ObjectName, ...] = ()
     """workloads and PersistentVolumes that keep their privileges, host namespaces and host paths, such as
     `"DaemonSet monitoring/node-exporter"`. They are root on this machine, and have its disks"""
@@ -143,6 +143,8 @@ class Throwaway(Table):
     """instead of kind: a command that creates the cluster `{name}`, and writes its kubeconfig to `$KUBECONFIG`"""
     delete: kinds.Command | None = None
     """required with `create`: a command that deletes the cluster `{name}`"""
+    open_network: kinds.Flag = False
+    """required with `create`: accepts that the pods reach whatever this machine can, including production"""
     environment: tuple[VariableName, ...] = ()
     """further environment variables that kind, these commands and the steps get"""
     host_address: kinds.Address | None = None
@@ -163,6 +165,10 @@ def _check_throwaway(throwaway: Throwaway | None) -> Iterator[Mistake]:
         return
     if throwaway.create or throwaway.delete:
         yield from _check_commands(throwaway)
+    elif throwaway.open_network:
+        yield Mistake(
+            "throwaway.open_network", "true", "nothing without `create`: with kind, use egress and internet"
+        )
     for name in (name for name in throwaway.accept if "*" in name):
         yield Mistake("throwaway.accept", f'"{name}"', "the full name of one object, without *")
     for name in (name for name in throwaway.accept if name in throwaway.skip):

@@ -92,6 +92,7 @@ class Owner:
             install = ["install.yaml"]
             create = {json.dumps([str(home / "create"), str(home), "{name}"])}
             delete = {json.dumps(["sh", "-c", 'echo "$1" >>"$0/deleted"', str(home), "{name}"])}
+            open_network = true
             host_address = "127.0.0.1"
         """
         files = {

@@ -172,16 +172,18 @@ def test_every_writer_succeeds_in_the_control_which_accepts_everything(
 ) -> None:
     accepted = [*DISK_WRITERS, ACCEPTED_WRITER, "PersistentVolume raw"]
     control = _run_workloads(
-        engine, tmp_path, f'egress = ["10.20.0.5/32"]\nhost_access = {json.dumps(accepted)}'
+        engine,
+        tmp_path,
+        f'egress = ["10.20.0.5/32"]\ninternet = ["0.0.0.0/0"]\nhost_access = {json.dumps(accepted)}',
     )
 
     assert [key for key in WRITERS if not control.has_request(*key[2:])] == [], control.result.log
     assert control.disk_writers == {*DISK_WRITERS, ACCEPTED_WRITER}
-    assert "internet = []" in control.result.log
+    assert "Every pod can reach the internet" in control.result.log
 
 
 def test_dropped_request_is_the_cause_of_an_application_that_needs_it(engine: Engine, tmp_path: Path) -> None:
-    result = _create_suite(engine, tmp_path, "internet = []", render_downloader()).run_bootstrap()
+    result = _create_suite(engine, tmp_path, "", render_downloader()).run_bootstrap()
 
     scenario = result.get_scenario("units-converge-without-help")
     assert scenario.verdict.value == "fail", result.log

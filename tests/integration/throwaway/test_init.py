@@ -153,7 +153,8 @@ def collect(run_init, tmp_path, monkeypatch):
             f'    Then "https://{name}.home.example/" answers\n'
         )
     run_init(with_flux(files))
-    tools = '[throwaway]\ninstall = []\ncreate = ["false", "{name}"]\ndelete = ["true", "{name}"]\n'
+    tools = "[throwaway]\ninstall = []\nopen_network = true\n"
+    tools += 'create = ["false", "{name}"]\ndelete = ["true", "{name}"]\n'
     inventory = checkout / "inventory.toml"
     inventory.write_text(inventory.read_text().replace("[throwaway]\n", tools))
     for arguments in (["init"], ["add", "."], ["commit", "--message=first"]):

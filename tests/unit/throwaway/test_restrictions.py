@@ -13,7 +13,7 @@ from clusterspec._throwaway.restrictions import Guard, MachineFault
 from clusterspec._throwaway.serving import Server
 from clusterspec._throwaway.workspace import Workspace
 from clusterspec.inventory._throwaway import Throwaway
-from clusterspec.inventory.problem import UserError
+from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes.outcomes import CannotObserve
 
 SERVER = Server("172.18.0.1", 4000, "/token/repository.git", "CA")
@@ -149,7 +149,6 @@ def build_pod(name="app", address="10.244.0.5", image="app:1", labels=(), phase=
 @pytest.mark.parametrize(
     ("internet", "rules", "hosts"),
     [
-        (None, "", ""),
         (
             ("api.example", IPv4Network("203.0.113.0/24")),
             INTERNET_RULES,
@@ -160,9 +159,7 @@ def build_pod(name="app", address="10.244.0.5", image="app:1", labels=(), phase=
         ),
     ],
 )
-def test_private_networks_are_always_dropped_and_the_internet_if_the_key_is_set(
-    cluster, internet, rules, hosts
-):
+def test_everything_but_the_listed_destinations_is_dropped(cluster, internet, rules, hosts):
     cluster.build_guard(internet=internet, egress=(IPv4Network("192.168.7.0/24"),)).install(SERVER)
     script = SCRIPT.strip().replace("\\\n", "").replace("INTERNET", rules)
     assert cluster.scripts == [script.replace("RULE", "iptables -w -t mangle -A CLUSTERSPEC-EGRESS")]
@@ -174,8 +171,22 @@ def test_private_networks_are_always_dropped_and_the_internet_if_the_key_is_set(
     ]
 
 
-def test_empty_list_drops_the_whole_internet(cluster):
-    cluster.build_guard(internet=()).install(SERVER)
+def test_whole_internet_can_be_opened_without_the_private_networks(cluster):
+    cluster.build_guard(internet=(IPv4Network("0.0.0.0/0"),)).install(SERVER)
+    (script,) = cluster.scripts
+    assert script.index("-d 192.168.0.0/16 -j CLUSTERSPEC-DROP") < script.index("-d 0.0.0.0/0 -j RETURN")
+
+
+def test_other_cluster_tool_is_refused_until_its_open_network_is_accepted():
+    with pytest.raises(Refusal) as raised:
+        restrictions.require_consent(Throwaway(create=("k3d",)))
+    assert str(raised.value).endswith("[throwaway]: open_network = true")
+    restrictions.require_consent(Throwaway(create=("k3d",), open_network=True))
+    restrictions.require_consent(Throwaway())
+
+
+def test_whole_internet_is_dropped_by_default(cluster):
+    cluster.build_guard().install(SERVER)
     assert "-A CLUSTERSPEC-EGRESS -j CLUSTERSPEC-DROP" in cluster.scripts[0]
 
 
@@ -269,7 +280,6 @@ def test_only_the_running_pods_that_fetch_sources_reach_the_internet(cluster):
     cluster.failure = None
     for current in (pods, pods, pods[2:]):
         guard.update(current)
-    cluster.build_guard().update(pods)
     flush, accept = (
         f"{rule} -F CLUSTERSPEC-FETCHERS",
         f"{rule} -A CLUSTERSPEC-FETCHERS -s 10.244.0.%d -j ACCEPT",
@@ -330,7 +340,7 @@ def test_drop_is_reported_by_workload_and_hostname_with_the_line_that_allows_it(
     [
         ([], "api.example", {}),
         (["10.96.0.9"], "api.example", {}),
-        (None, "api.example", {"internet": None}),
+        (None, "api.example", {"internet": (IPv4Network("0.0.0.0/0"),)}),
         (None, "api.example", {"internet": ("api.example",)}),
         (None, "api.example", {"internet": ("cdn.example", IPv4Network("198.51.100.0/24"))}),
         (None, "api.example", {"egress": (IPv4Network("198.51.100.0/24"),)}),
@@ -477,8 +487,11 @@ def test_restricted_workload_is_not_tested_with_the_line_that_accepts_it(cluster
 @pytest.mark.parametrize(
     ("settings", "warnings"),
     [
-        ({"internet": ()}, []),
-        ({}, ["Every pod can reach the internet. To prevent that, add to [throwaway]: internet = []"]),
+        ({}, []),
+        (
+            {"internet": (IPv4Network("0.0.0.0/0"),)},
+            ["Every pod can reach the internet (throwaway.internet)."],
+        ),
         (
             {"internet": (), "create": ("k3d",), "host_access": ("Job a/b",)},
             [

@@ -34,6 +34,7 @@ def load_table(tmp_path):
         ('create = ["up", "{name}"]\ndelete = ["down", "--all"]', "delete"),
         (f'{COMMANDS}egress = ["192.168.1.0/24"]', "egress"),
         (f'{COMMANDS}internet = ["a.example"]', "internet"),
+        ("open_network = true", "open_network"),
         ('internet = ["https://a.example"]', "internet"),
         ('internet = ["*.a.example"]', "internet"),
         ('internet = ["203.0.113.7"]', "internet"),
@@ -62,10 +63,10 @@ def test_a_valid_throwaway_table_loads(load_table):
     assert table.patches[0].merge == {"spec": {"replicas": 1}}
 
 
-def test_internet_lists_hostnames_and_networks_and_is_open_if_missing(load_table):
+def test_internet_lists_hostnames_and_networks_and_is_empty_if_missing(load_table):
     internet = load_table('internet = ["API.example.", "203.0.113.0/24"]').internet
     assert internet == ("api.example", IPv4Network("203.0.113.0/24"))
-    assert (load_table("internet = []").internet, load_table("").internet) == ((), None)
+    assert (load_table("internet = []").internet, load_table("").internet) == ((), ())
 
 
 @pytest.mark.parametrize(
