@@ -14,6 +14,7 @@ from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeconfig
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig, MergedKubeconfigs, describe_kubeconfig_path
 from clusterspec.probes.cluster.kubefiles import Unusable
+from clusterspec.redaction.names import is_secret
 
 __all__ = [
     "Kubeconfig",
@@ -27,10 +28,8 @@ __all__ = [
 ]
 VARIABLE = "KUBECONFIG"
 _DEFAULT_PATH = "~/.kube/config"
-_SECRET_KEY = re.compile(r"(?i)(key-data|password|secret|token)$")
 _SECRET_FILE_KEYS = frozenset({"client-key", "tokenFile"})
-_SECRET_VARIABLE = re.compile(r"(?i)(key|pass\w*|pwd|secret|token)$")
-_SECRET_OPTION = re.compile(r"--[\w-]*(?:key|password|secret|token)[= ]([^\s-]\S+)")
+_OPTION = re.compile(r"(--[\w-]+)[= ]([^\s-]\S+)")
 
 
 def find(
@@ -151,12 +150,13 @@ def _find_secrets(user: JsonObject) -> Iterator[tuple[str, str]]:
     for name, value in (*user.items(), *get_mapping(user, "auth-provider", "config").items()):
         if name in _SECRET_FILE_KEYS and Path(value).is_file():
             yield name, Path(value).read_text(encoding="utf-8", errors="replace")
-        elif value and _SECRET_KEY.search(name):
+        elif value and name not in _SECRET_FILE_KEYS and is_secret(name):
             yield name, str(value)
             if name.endswith("-data"):
                 yield name, b64decode(value).decode(errors="replace")
     for variable in get_list(user, "exec", "env"):
-        if _SECRET_VARIABLE.search(variable["name"]):
+        if is_secret(variable["name"]):
             yield variable["name"], str(variable["value"])
-    for option in _SECRET_OPTION.finditer(" ".join(map(str, get_list(user, "exec", "args")))):
-        yield "option", option[1]
+    for option, value in _OPTION.findall(" ".join(map(str, get_list(user, "exec", "args")))):
+        if is_secret(option):
+            yield "option", value

@@ -11,10 +11,10 @@ from functools import lru_cache
 from typing import Any, cast
 
 from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.redaction.names import may_be_secret
 
 HIDDEN_PREFIX = "#"
 PRESENCE_MARKER = "+"
-_SECRET_NAME = re.compile(r"(?i)pass|pwd|secret|token|credential|auth|salt|dsn|private|(?:key|pin|user)s?$")
 _FREE_FORM = frozenset(
     {
         "annotations",
@@ -65,9 +65,9 @@ def is_name(word: str) -> bool:
     return all(len(part) >= _LETTERS_PER_WORD * len(_IDENTIFIER_WORD.findall(part)) for part in parts)
 
 
-@lru_cache(maxsize=16384)
 def _is_sensitive_name(name: str) -> bool:
-    return _SECRET_NAME.search(name) is not None
+    # A map of users has logins as its keys, and `--user` may be followed by "name:password".
+    return may_be_secret(name) or name.lower().endswith(("user", "users"))
 
 
 class Flattener:

@@ -11,12 +11,11 @@ from http.cookies import CookieError, SimpleCookie
 from urllib.parse import parse_qsl, unquote
 
 from clusterspec.jsonobjects import parse_json_object
+from clusterspec.redaction import names
 
 Listener = Callable[[str, str], None]
 """Receives a secret's name and value."""
 LISTENERS: list[Listener] = []
-_CREDENTIAL_HEADERS = re.compile(r"(?i)(proxy-)?authorization|x-[\w-]*(token|key)|private-token")
-_CREDENTIAL_FIELDS = re.compile(r"(?i)[\w-]*(assertion|csrf|key|password|secret|token|verifier)(_hint)?|code")
 _MIN_SECRET_LENGTH = 8
 _MIN_COOKIE_LENGTH = 24
 """Shorter cookie values are assumed to be preferences rather than session tokens."""
@@ -45,7 +44,7 @@ def _find_header_secrets(headers: Mapping[str, str | bytes]) -> Iterator[tuple[s
         text = value.decode("latin-1") if isinstance(value, bytes) else str(value)
         if name.lower() == "cookie":
             yield from _find_cookie_secrets(text)
-        elif _CREDENTIAL_HEADERS.fullmatch(name):
+        elif names.is_secret(name):
             kind, _, credential = text.rpartition(" ")
             yield (
                 f"the header {name}",
@@ -78,5 +77,5 @@ def _find_body_secrets(body: object) -> Iterator[tuple[str, str]]:
         return
     fields = parse_json_object(body) or dict(parse_qsl(body.decode(errors="replace")))
     for name, value in fields.items():
-        if isinstance(value, str) and _CREDENTIAL_FIELDS.fullmatch(name):
+        if isinstance(value, str) and names.is_secret_parameter(name):
             yield f"the field {name}", value

@@ -5,14 +5,12 @@ import re
 from collections.abc import Iterator
 from contextlib import suppress
 
+from clusterspec.redaction import names
 from clusterspec.redaction._forms import MIN_STRONG_LENGTH
 
 _JSON_MEMBER = re.compile(r'"([\w.-]++)"\s*+:\s*+("(?:[^"\\]|\\.)*")')
 _SETTING = re.compile(r"(?m)^[ \t]*+(?:export )?([\w.-]++)[ \t]*+[=:][ \t]*+(.+)")
 _QUOTED = re.compile(r"""("(?:[^"\\]|\\.)*"|'(?:[^']|'')*')\s*+(?:#.*)?""")
-_SECRET_KEY = re.compile(
-    r"(?i)(?:pass(?:word|wd|phrase)|(?<![a-z])pass|secret|token|(?:api|secret|private|secret_?access)[-_]?key)\Z"
-)
 _REFERENCE = re.compile(r"\$\{.*\}|\$[A-Z_]+|\{\{.*\}\}|(?:/[a-z][a-z\d_.-]*){2,}")
 """A variable, a template or a path."""
 _WORDS = re.compile(r"[a-z_-]+")
@@ -22,7 +20,7 @@ _MIN_PASSPHRASE_LENGTH = 16
 def list_secret_values(content: str) -> Iterator[str]:
     """Yield the values of secret keys in JSON, and in lines such as `password=…` or `token: …`."""
     for key, raw_value in (*_JSON_MEMBER.findall(content), *_SETTING.findall(content)):
-        if _SECRET_KEY.search(key):
+        if names.is_credential(key):
             value = _unquote(raw_value.strip())
             if len(value) >= MIN_STRONG_LENGTH and not _is_ordinary(key, value):
                 yield value

@@ -27,6 +27,8 @@ CREDENTIAL_PATTERN = rf"(?:{_PASSWORD}|secret|{_TOKEN}|jwt|credentials?|creds|(?
 
 The word "pass" needs a prefix here, since alone it is more often a verdict. The pattern is also valid JavaScript.
 """
+SECRET_PATTERN = rf"(?:{CREDENTIAL_PATTERN}|pass|dsn|macaroon|code[-_]?verifier|key-data)"
+"""The wider pattern for hiding assignments in free text, where `key=` and `session=` are too common to hide."""
 _CREDENTIAL = rf"(?:{CREDENTIAL_PATTERN}|(?<![a-z])(?<!proxy_)(?<!by_)pass)"
 _WHOLE_WORDS = r"auth|bearer|otp|pin|psk|pw|pepper|salt|seed|sid|totp"
 """Words that are too short to count inside another word, as in `author` or `mapping`."""

@@ -10,22 +10,15 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, cast
 
+from clusterspec.redaction import names
+
 _COOKIES = (
     r"AUTH_SESSION_ID(?:_LEGACY)?|KEYCLOAK_[A-Z_]+|KC_(?:RESTART|AUTH_SESSION_HASH|STATE_CHECKER)|"
     r"authentik_(?:session|csrf)|sessionid|_csrf"
 )
 """Session cookies of identity providers; a ``Redactor`` also has those of the applications."""
-_HEADERS = (
-    r"authorization|proxy-authorization|cookie|set-cookie|x-vault-token|x-csrf-token|x-api-key|x-auth-token"
-)
-_CREDENTIAL_FIELDS = (
-    r"(?:[\w-]*(?:password|passwd|passphrase|secret)|(?:access|id|refresh|client|session|auth|login|csrf|xsrf|mx_access|"
-    r"registration|root)[-_]?token|token|code[-_]?verifier|client-key-data|unseal[-_]?key|api[-_]?key|macaroon|cookie)"
-)
-_PARAMETERS = (
-    r"access_token|id_token|refresh_token|id_token_hint|token|loginToken|code|code_verifier|session_code|tab_id|"
-    r"client_secret|client_assertion|assertion|password|subject_token|SAMLResponse|api_?key|sig|X-Amz-Signature"
-)
+_FIELD = rf"(?!pass\b)(?:[\w.-]{{0,80}}{names.SECRET_PATTERN}|cookie)"
+"""The name of a secret in free text. Alone, "pass" is a verdict."""
 _WEBHOOKS = (
     r"\bdiscord(?:app)?\.com/api/(?:v\d+/)?webhooks/|"  # …/webhooks/ID/TOKEN
     r"\bhooks\.slack\.com/(?:services|workflows|triggers)/|"  # …/services/T0/B0/TOKEN
@@ -81,15 +74,6 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
         r"\g<keep>",
     ),
     (
-        "header",
-        # As pairs: ('Cookie', 'a=b'), {"name": "cookie", "value": "a=b"}
-        re.compile(
-            rf"(?i)(?P<keep>[\"'](?:{_HEADERS})[\"']\s*,\s*{_VALUE_KEY}[\"'])(?!\[redacted)"
-            r"(?:[^\"'\\]|\\.)+"
-        ),
-        r"\g<keep>",
-    ),
-    (
         "cookie",
         re.compile(
             rf"(?i)(?P<keep>(?:(?<![-\w])|{_ESCAPED_LINE_START})cookie[\"']?\s*:\s*[\"']?)"
@@ -113,16 +97,8 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
     (
         "credential",
         re.compile(
-            rf"(?im)(?P<keep>(?:^[E>+?|\s-]*|[{{,(]\s*|\\n\s*|[\"']\s+)(?:export\s+)?\\*[\"']?{_CREDENTIAL_FIELDS}\\*[\"']?\s*[:=]\s*(?:\"|\\*')?)"
+            rf"(?im)(?P<keep>(?:^[E>+?|\s-]*|[{{,(]\s*|\\n\s*|[\"']\s+)(?:export\s+)?\\*[\"']?{_FIELD}\\*[\"']?\s*[:=]\s*(?:\"|\\*')?)"
             rf"(?!\[redacted|(?:null|none|true|false)\b){_VALUE}"
-        ),
-        r"\g<keep>",
-    ),
-    (
-        "credential",
-        re.compile(
-            rf"(?i)(?P<keep>(?:[?&]|&amp;|\\u0026|%3F|%26|%253F|%2526)(?:{_PARAMETERS})(?:=|%3D|%253D))"
-            r"(?!\[redacted|\(not shown\))[^&\s\"'<>#%\\]+(?:%(?!26|23|2526)[0-9A-Fa-f]{2}[^&\s\"'<>#%\\]*)*"
         ),
         r"\g<keep>",
     ),
@@ -157,6 +133,14 @@ _KEYWORDS = {
 }
 """The patterns with these labels are slow, and only match text that has one of these words. See also `_COOKIES`."""
 
+_PAIR = re.compile(
+    rf"[\"'](?P<name>[\w-]{{1,80}})(?=[\"']\s*,\s*{_VALUE_KEY}[\"'](?P<value>(?:[^\"'\\]|\\.)+))"
+)
+"""A header as a pair: ('Cookie', 'a=b') or {"name": "cookie", "value": "a=b"}."""
+_PARAMETER = re.compile(
+    r"(?i)(?:&amp;|[?&]|\\u0026|%3F|%26|%253F|%2526)(?P<name>[\w.-]{1,80})(?:=|%3D|%253D)"
+    r"(?=(?P<value>[^&\s\"'<>#%\\]+(?:%(?!26|23|2526)[0-9A-Fa-f]{2}[^&\s\"'<>#%\\]*)*))"
+)
 _BASE64_PEM = re.compile(r"LS0tLS1CRUdJTi[A-Za-z0-9+/]{20,}={0,2}")
 _KIND_SECRET = re.compile(r"\bkind\\*[\"']?:\s*\\*[\"']?Secret\b")
 _YAML_SECRET_DATA = re.compile(
@@ -164,20 +148,22 @@ _YAML_SECRET_DATA = re.compile(
 )
 _JSON_SECRET_DATA = re.compile(r"(?P<keep>[\"'](?:data|stringData)\\*[\"']:\s*)\{[^{}]*\}")
 _INPUT = re.compile(r"(?i)<input\b[^>]*>")
-_SENSITIVE_INPUT = re.compile(
-    r"(?i)type=[\"']?password|name=[\"']?[\w.-]*(?:csrf|token|password|secret|code|saml|state)"
-)
+_INPUT_NAME = re.compile(r"(?i)(?:type=[\"']?(?=password)|name=[\"']?)([\w.\[\]-]+)")
 _INPUT_VALUE = re.compile(r"(?i)(?P<keep>\b__playwright_value_=|\bvalue=)(?:\"[^\"]*\"|'[^']*'|[^\s>]+)")
-_SENSITIVE_NAMES = re.compile(rf"(?i)(?:{_CREDENTIAL_FIELDS}|{_HEADERS}|{_COOKIES})")
+_FIELD_NAME = re.compile(_FIELD, re.IGNORECASE)
+_HEADER = re.compile(r"(?i)(?:x|set|proxy|private)-")
+_COOKIE_NAME = re.compile(_COOKIES, re.IGNORECASE)
 _SECRET_DATA_KEYS = frozenset({"data", "stringData"})
 
 
 def redact_patterns(text: str) -> str:
     """Replace everything that looks like a secret, preserving line breaks and quotation marks."""
     lower_case = text.lower()
+    text = _redact_named_values(text, _PAIR, _is_secret_header, "header")
     for name, pattern, keep in PATTERNS:
         if name not in _KEYWORDS or any(map(lower_case.__contains__, _KEYWORDS[name])):
             text = pattern.sub(f"{keep}[redacted: {name}]", text)
+    text = _redact_named_values(text, _PARAMETER, names.is_secret_parameter, "credential")
     if "<input" in lower_case:
         text = _INPUT.sub(_redact_input_value, text)
     if _KIND_SECRET.search(text):
@@ -211,21 +197,50 @@ def redact_document(value: Any, text: Callable[[str], str], cookies: Collection[
         elif key == "value" and isinstance(entry_name, str) and isinstance(child, str) and child:
             # A header, a cookie, a field of a form or of a store: {"name": ..., "value": ...}
             is_sensitive = (
-                _SENSITIVE_NAMES.fullmatch(entry_name) is not None
+                _is_secret_field(entry_name)
                 or entry_name in cookies
                 or "expires" in mapping
                 or "httpOnly" in mapping
             )
             cleaned[key] = "[redacted: value]" if is_sensitive else redact_document(child, text, cookies)
-        elif isinstance(child, str) and child and (_SENSITIVE_NAMES.fullmatch(key) or key in cookies):
+        elif isinstance(child, str) and child and (_is_secret_field(key) or key in cookies):
             cleaned[key] = child if child.startswith("[redacted") else "[redacted: value]"
         else:
             cleaned[text(key)] = redact_document(child, text, cookies)
     return cleaned
 
 
+def _redact_named_values(
+    text: str, pattern: re.Pattern[str], is_secret: Callable[[str], bool], label: str
+) -> str:
+    """Replace the group `value` where the group `name` is a secret's.
+
+    The value is in a lookahead, since the value of an ordinary name, such as a return URL, may hold a secret one.
+    """
+    parts: list[str] = []
+    position = 0
+    for match in pattern.finditer(text):
+        start, end = match.span("value")
+        is_hidden = start < position or text.startswith(("[redacted", "(not shown)"), start)
+        if not is_hidden and is_secret(match["name"]):
+            parts += text[position:start], f"[redacted: {label}]"
+            position = end
+    return "".join((*parts, text[position:]))
+
+
+def _is_secret_header(name: str) -> bool:
+    # A list of words, such as ["password", "username"], is not a pair.
+    return names.is_secret(name) and (
+        name.lower() in {"authorization", "cookie"} or _HEADER.match(name) is not None
+    )
+
+
+def _is_secret_field(name: str) -> bool:
+    return bool(_FIELD_NAME.fullmatch(name) or _COOKIE_NAME.fullmatch(name)) or _is_secret_header(name)
+
+
 def _redact_input_value(match: re.Match[str]) -> str:
-    if not _SENSITIVE_INPUT.search(match[0]):
+    if not any(map(names.may_be_secret_parameter, _INPUT_NAME.findall(match[0]))):
         return match[0]
     return _INPUT_VALUE.sub(r'\g<keep>"[redacted: field]"', match[0])
 

@@ -13,6 +13,7 @@ from clusterspec.health.network import port_variables
 from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
+from clusterspec.redaction.names import is_secret
 
 NOT_DECRYPTED = Rule(
     "NotDecrypted",
@@ -99,7 +100,6 @@ _DESCRIPTIONS: Mapping[Rule, str] = {
 _REPORTED_WITHOUT_LOG = (NOT_DECRYPTED, NOT_RENDERED, NOT_DECODED)
 _FILE_NAME = re.compile(r".+\.(?:crt|pem|p12|pfx|jks|keytab|sso|zip|gz|json|ya?ml|toml|conf|ini)")
 """Matches the names of files whose correct content is never plain base64 text."""
-_CREDENTIAL_NAME = re.compile(r"(?i)pass|token|secret|key")
 
 
 def detect_flaws(plain: dict[str, str]) -> dict[str, list[str]]:
@@ -157,9 +157,7 @@ def find_blamed_variables(snapshot: Snapshot, pod: Ref, container: str, log: Evi
     yield from port_variables.confirm_wrong_ports(snapshot, pod, container, log)
     variables = [*_list_secret_variables(snapshot, pod, container)]
     authentication_failed = CREDENTIALS_REFUSED_PATTERN.search(log.text) is not None
-    credentials = [
-        name for name, _, _ in variables if authentication_failed and _CREDENTIAL_NAME.search(name)
-    ]
+    credentials = [name for name, _, _ in variables if authentication_failed and is_secret(name)]
     workload = snapshot.derived(PodIndex).top(pod)
     for name, secret, key in variables:
         certain = credentials == [name] or re.search(rf"\b{re.escape(name)}\b", log.text)

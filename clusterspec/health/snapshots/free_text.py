@@ -4,16 +4,15 @@ import re
 
 from clusterspec.health.snapshots import tokens
 from clusterspec.redaction import shapes
+from clusterspec.redaction.names import SECRET_PATTERN
 
 REDACTED = "[redacted]"
-SECRET_KEYWORDS = (
-    r"(?:pass(?:w(?:or)?d|phrase)?|pwd|secret|token|credentials?|(?:api|access|private|unseal)[-_]?key|dsn)"  # noqa: S105
-)
+SECRET_KEYWORDS = SECRET_PATTERN
 _SECRET_ASSIGNMENT = re.compile(
-    rf"(?i)(?P<keep>{SECRET_KEYWORDS}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
-    rf"|--[\w-]*{SECRET_KEYWORDS}\s+|{SECRET_KEYWORDS} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
+    rf"(?i)(?P<keep>{SECRET_PATTERN}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
+    rf"|--[\w-]*{SECRET_PATTERN}\s+|{SECRET_PATTERN} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"
 )
-_ABOUT_A_SECRET = re.compile(rf"(?i)(?:{SECRET_KEYWORDS}|key|licen[cs]e)s?(?![a-z])")
+_ABOUT_A_SECRET = re.compile(rf"(?i)(?:{SECRET_PATTERN}|key|licen[cs]e)s?(?![a-z])")
 # The prefix of a commit subject, such as "secrets: " in "secrets: rotate all".
 _COMPONENT = re.compile(r"[\w()/!-]+: (?=[a-z]+ )")
 _QUERY = re.compile(r"\?[\w.%\[\]-]+=[^\s\"'`]*")

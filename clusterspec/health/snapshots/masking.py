@@ -9,12 +9,13 @@ import re
 from base64 import b64encode
 from collections.abc import Collection, Mapping
 
-from clusterspec.health.snapshots.free_text import REDACTED, SECRET_KEYWORDS, is_token, redact_assignments
+from clusterspec.health.snapshots.free_text import REDACTED, is_token, redact_assignments
+from clusterspec.redaction.names import SECRET_PATTERN
 from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH, Redactor
 
 _WORD = re.compile(r"\w(?:[\w.-]*\w)?")
 _MARKER_OR_WORD = re.compile(rf"\[redacted[^\]\n]{{0,300}}\]|{_WORD.pattern}")
-_COMMON_LOG_WORD = re.compile(rf"(?i){SECRET_KEYWORDS}")
+_COMMON_LOG_WORD = re.compile(rf"(?i){SECRET_PATTERN}")
 _LONGEST_WORD = 15
 
 

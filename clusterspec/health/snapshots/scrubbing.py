@@ -38,11 +38,11 @@ from clusterspec.health.workloads import _history
 from clusterspec.jsonobjects import JsonObject, get_mapping, mapping_or_empty
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.probes.capacity import counts
+from clusterspec.redaction.names import may_be_secret
 from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH
 
 REDACTED = free_text.REDACTED
 _BUILT_IN_API_VERSION = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+\.k8s\.io)/)?v\w+")
-_SECRET_NAME = re.compile(rf"(?i){free_text.SECRET_KEYWORDS}|key$|auth|salt")
 _NON_SECRET_NAME = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
 )
@@ -274,9 +274,7 @@ class Scrubber:
         self._secret_names_by_value.update(
             dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name)
         )
-        has_sensitive_name = (
-            _SECRET_NAME.search(name) and "://" not in value and not _HARMLESS.fullmatch(value)
-        )
+        has_sensitive_name = may_be_secret(name) and "://" not in value and not _HARMLESS.fullmatch(value)
         public = _NON_SECRET_NAME.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
         min_length = _SHORTEST_PASSWORD if has_sensitive_name else MIN_DISTINCTIVE_LENGTH
         if (secret or has_sensitive_name) and not public and min_length <= len(value) <= _LONGEST_VALUE:
@@ -288,7 +286,7 @@ class Scrubber:
         """Scrub an environment variable or ConfigMap value, keeping its host even if no such Service exists."""
         value = str(parent[key])
         parent[key] = reduced = self._scrub_setting(name, value)
-        addresses = () if _SECRET_NAME.search(name) else parse_host_ports(name, value)
+        addresses = () if may_be_secret(name) else parse_host_ports(name, value)
         if not addresses or not reduced.startswith(REDACTED) or "//" in reduced:
             return
         parent[key] = " ".join((reduced, *(_format_address(host, port) for host, port in addresses)))
@@ -301,7 +299,7 @@ class Scrubber:
     def _scrub_setting(self, name: str, value: str) -> str:
         """Reduce a value to a marker and its addresses, as in "[redacted] //db:5432". Harmless values stay."""
         self._remember_secret(name, value, secret=False)
-        if _SECRET_NAME.search(name) and "://" not in value:
+        if may_be_secret(name) and "://" not in value:
             return value and REDACTED
         if value not in self._scrubbed_settings:
             endpoints = extract_addresses(value, self._services)
@@ -391,7 +389,7 @@ class Scrubber:
         if section is _Section.CUSTOM_SPEC and (not _KEPT_FIELD.fullmatch(key) or _holds_secret(node, key)):
             return self._scrub_setting(key, value)
         is_custom_status = section is _Section.CUSTOM_STATUS
-        if is_custom_status and _SECRET_NAME.search(key) and not _KEPT_FIELD.fullmatch(key):
+        if is_custom_status and may_be_secret(key) and not _KEPT_FIELD.fullmatch(key):
             return value if key in _list_state_keys(node) else REDACTED
         is_word_or_timestamp = value.isalnum() or value.endswith("Z")
         if key in _MESSAGE_FIELDS or "://" in value or (is_custom_status and not is_word_or_timestamp):
@@ -457,7 +455,7 @@ def _contains_state(value: object) -> bool:
 
 
 def _is_kept_annotation(name: str, text: str) -> bool:
-    is_allowlisted = _KEPT_ANNOTATION.match(name) and not _SECRET_NAME.search(name)
+    is_allowlisted = _KEPT_ANNOTATION.match(name) and not may_be_secret(name)
     names_volumes = name in backup_tools.VELERO_VOLUME_ANNOTATIONS and _NAMES.fullmatch(text)
     return bool(
         is_allowlisted

@@ -2,6 +2,8 @@
 
 import re
 
+from clusterspec.redaction.names import CREDENTIAL_PATTERN
+
 NON_SECRET_VALUE = re.compile(
     r"|(/[\w.@-]+)+/?|true|false|yes|no|on|off|none|basic|bearer|ldap|login|oidc|plain|\d{1,7}[a-z]*"
     r"|.*\$[({]?\w.*|https?://[^@]*",
@@ -15,7 +17,7 @@ and URLs without credentials.
 SECRET_IN_URL = re.compile(r"//[^\s:/@]*:([^\s/@]+)@|//([^\s:/@]{16,})@|^[^\s:/@]+:([^\s/@]+)@[\w.-]*[(:/]")
 """The password or token in "postgres://user:PASSWORD@host", "user:PASSWORD@tcp(host)" or "https://TOKEN@host"."""
 _IN_TEXT = re.compile(
-    r"(?:password|passwd|pwd|secret|token|api[_-]?key)(?:\\?[\"']\s*:\s*\\?[\"']|=[\"']?)([^\s\"'&;,}\\]+)",
+    CREDENTIAL_PATTERN + r"(?:\\?[\"']\s*:\s*\\?[\"']|=[\"']?)([^\s\"'&;,}\\]+)",
     re.IGNORECASE,
 )
 """The secret in "?password=VALUE", "Password=VALUE;" or '{"password": "VALUE"}'."""

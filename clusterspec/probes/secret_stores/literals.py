@@ -21,6 +21,7 @@ from clusterspec.probes.secret_stores.forms import (
     find_captures,
     holds_secret,
 )
+from clusterspec.redaction import names
 
 MIN_SECRET_LENGTH = 12
 """The minimum length of a value to search for, in characters. Shorter values may be ordinary words."""
@@ -39,17 +40,6 @@ _PUBLIC_VALUES = (
 )
 _BOOTSTRAP_TYPE = "bootstrap.kubernetes.io/token"
 """The Secret type in which only token-secret is confidential, unlike its groups, description and date."""
-_PASSWORD_NAMES = re.compile(r"PASSWORD|PASSWD|PASSPHRASE|(?<!BY)(?<!COM)PASS(_|\d|$)|PWD(_|\d|$)")
-_SECRET_NAMES = re.compile(
-    r"SECRET|TOKEN|CREDENTIAL|CREDS|(_|^)AUTH$"
-    r"|(ACCESS|API|AUTH|ENCRYPTION|HMAC|JWT|MASTER|PRIVATE|SESSION|SHARED|SIGNING)_?KEY"
-)
-_NON_SECRET_NAMES = re.compile(
-    r"_(ALGORITHM|AUDIENCE|COUNT|DAYS|DIR|DISABLED|ENABLED|ENDPOINT|EXPIR\w*|FILE|HEADER|HOST|HOURS|ID|INTERVAL|ISSUER"
-    r"|ITERATIONS|LENGTH|LIFETIME|LIMIT|MEMORY|METHOD|MINUTES|MODE|NAME|NAMESPACE|PATH|POLICY|PORT|REF|SECONDS|SIZE"
-    r"|TIMEOUT|TTL|TYPE|URI|URL|USER|USERNAME|VERSION)$|(^|_)(ALLOW|DISABLE|ENABLE|MAX|MIN|RANDOM|REQUIRE)_"
-)
-"""Names of settings that describe a secret without holding it, in UPPER_SNAKE_CASE."""
 _SECRET_DATA_FIELDS = frozenset({"data", "stringData"})
 _POD_SPEC_PATHS = {
     "pods": ("spec",),
@@ -130,7 +120,7 @@ def find_env_literals(api: Api) -> Search:
         template = get_mapping(item, *_POD_SPEC_PATHS[kind])
         for container in (*get_list(template, "initContainers"), *get_list(template, "containers")):
             for variable in get_list(container, "env"):
-                variables += _is_secret_name(str(variable.get("name")))
+                variables += names.is_credential(str(variable.get("name")), anywhere=True)
                 if _is_literal(variable):
                     where = f"{_format_name(kind, item)}: {container.get('name')}"
                     literals.add(Literal(where, f"{variable['name']} as a literal"))
@@ -139,25 +129,13 @@ def find_env_literals(api: Api) -> Search:
     return Search(variables, count, tuple(sorted(literals)))
 
 
-def _to_upper_snake_case(name: str) -> str:
-    """Return a name in capitals: SMTP_PASS for smtpPass and smtp-pass."""
-    return re.sub(r"(?<=[a-z0-9])(?=[A-Z])|[^\w]", "_", name).upper()
-
-
-def _is_secret_name(name: str) -> bool:
-    words = _to_upper_snake_case(name)
-    if _NON_SECRET_NAMES.search(words):
-        return False
-    return bool(_PASSWORD_NAMES.search(words) or _SECRET_NAMES.search(words))
-
-
 def _is_literal(variable: Mapping[str, Any]) -> bool:
     name, value = str(variable.get("name")), str(variable.get("value") or "")
-    if not _is_secret_name(name):
+    if not names.is_credential(name, anywhere=True):
         return holds_secret(value)
     # A password may consist of digits, whereas a short number in a TOKEN variable is a count.
-    digits = value.isdecimal() and _PASSWORD_NAMES.search(_to_upper_snake_case(name))
-    return bool(digits) or holds_secret(value) or not NON_SECRET_VALUE.fullmatch(value)
+    digits = value.isdecimal() and names.is_password(name)
+    return digits or holds_secret(value) or not NON_SECRET_VALUE.fullmatch(value)
 
 
 def _list_search_values(secret: JsonObject) -> Iterator[tuple[str, str]]:

@@ -11,6 +11,7 @@ from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.kube.fields import SCRATCH_NAME_PATTERN
+from clusterspec.redaction.names import is_secret
 
 Settings = Mapping[str, Mapping[str, str]]
 """Setting values by object name, then by key. Nested keys are joined with dots."""
@@ -19,10 +20,6 @@ CANARY_PREFIX = "canary-clusterspec-"
 DECLARED_BY_KEY = "declared by"
 """Marks an object written only by GitOps or the product itself. Its changes are not drift."""
 SECRET_PLACEHOLDER = "(a secret)"  # noqa: S105 - not a secret
-_SECRET_KEY_NAME = re.compile(
-    r"(secret|passw(or)?d|pass|credentials?|token|jwt|private_?key|api_?key|[_.]key|authorization(_header)?|dsn)$",
-    re.IGNORECASE,
-)
 _GENERATED_ID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=auth_)([a-z]+)_[0-9a-f]{8}\b")
 _USERINFO = re.compile(r"(?<=://)[^/@\s]+@")
 _SIGNED_URL_QUERY = re.compile(
@@ -84,7 +81,7 @@ def flatten_json(value: object, without: Collection[str] = (), prefix: str = "")
     if value is None or value == "":
         return {}
     text = str(value).lower() if isinstance(value, bool) else str(value)
-    if isinstance(value, str) and _SECRET_KEY_NAME.search(prefix) and text.lower() not in {"true", "false"}:
+    if isinstance(value, str) and is_secret(prefix) and text.lower() not in {"true", "false"}:
         return {prefix: SECRET_PLACEHOLDER}
     text = _USERINFO.sub("…@", _GENERATED_ID.sub("(an id)", _strip_signature(text)))
     return {prefix: _PEM.sub(r"(\1)", text)}

@@ -6,6 +6,7 @@ from typing import Any, cast
 
 from clusterspec.jsonobjects import parse_json
 from clusterspec.probes.web._readings import extract_text
+from clusterspec.redaction import names
 
 _HTML = re.compile(
     r"\s*(?:<\?xml[^>]*>\s*)?<(?:!doctype html|!--|html|head|body|h1|p|div|br)\b", re.IGNORECASE
@@ -17,7 +18,6 @@ _SURROUNDINGS = re.compile(
 _MESSAGE_KEY = re.compile(
     r"message|msg|err(?:ors?)?|error.?(?:message|msg|description)|details?|reason", re.IGNORECASE
 )
-_SECRET_KEY = re.compile(r"pass|token|secret|jwt|cookie|authorization|key$|session", re.IGNORECASE)
 _MAX_DEPTH = 5
 
 
@@ -63,5 +63,5 @@ def _list_texts(
             yield from _list_texts(element, keys, depth + 1)
     elif isinstance(value, dict) and depth < _MAX_DEPTH:
         for key, member in cast("dict[str, object]", value).items():
-            if not _SECRET_KEY.search(key):
+            if not names.may_be_secret(key):
                 yield from _list_texts(member, (*keys, key), depth + 1)

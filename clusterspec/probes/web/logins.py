@@ -15,10 +15,9 @@ import requests
 from clusterspec.jsonobjects import parse_json_object
 from clusterspec.probes import refusals
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
+from clusterspec.redaction import names
 from clusterspec.text import decode_base64
 
-_CREDENTIAL_HEADERS = re.compile(r"(?i)authorization|private-token|x-(?!csrf|xsrf)[\w-]*(token|key)")
-"""Matches the names of headers that carry a credential, such as X-Vault-Token and PowerDNS' X-API-Key."""
 _OTHER_REFUSALS = (
     # authentik returns {"detail": "Token invalid/expired"}.
     (HTTPStatus.FORBIDDEN, re.compile(r"Token invalid/expired")),
@@ -76,7 +75,7 @@ def _extract_credential(
     if form.get("grant_type") == "password":
         return Credential(server, form.get("password", ""), form.get("username", ""))
     for name, value in request.headers.items():
-        if value and _CREDENTIAL_HEADERS.fullmatch(name):
+        if value and names.is_login_header(name):
             scheme, _, encoded = str(value).partition(" ")
             # OAuth clients also use Basic authentication, but they are not accounts that can be locked.
             if scheme.lower() == "basic" and "grant_type" not in form:

@@ -3,6 +3,7 @@
 import re
 from typing import Any
 
+from clusterspec.redaction import names
 from clusterspec.repository.reading.paths import file_name_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import is_off
@@ -23,9 +24,6 @@ _PEM = re.compile(r"-----BEGIN [A-Z ]+-----(.*?)(?:-----END|\Z)", re.DOTALL)
 _BASE64_LINE = re.compile(r"[A-Za-z0-9+/]{40}")
 _COMMENT = re.compile(r"[ \t]*(?:#|//)\s.*|\s*")
 _WORDS = re.compile(r"[A-Za-z][a-z]*+(?:[-_ A-Z][a-z]{2,}+)*+(?:123(?:456?|4)?)?")
-_SECRET_KEY = re.compile(
-    r"pass|(?:pwd?|secret|token|key|auth|cred[a-z]*|salt|pin|psk|code|seed|value)s?$", re.IGNORECASE
-)
 _ORDINARY_VALUE = re.compile(
     r"[A-Za-z]{1,15}(?:[-_/., :]{1,2}[A-Za-z]{1,15})*|[\d.:/, ]{1,20}[A-Za-z]{0,2}|(?:/[\w.-]+)+/?"
 )
@@ -49,7 +47,8 @@ def is_setting(key: str, value: str) -> bool:
 
     Such entries are common when a pod loads all its environment variables from one Secret.
     """
-    return not _SECRET_KEY.search(key) and bool(_ORDINARY_VALUE.fullmatch(value.strip()))
+    may_be_secret = names.is_secret_parameter(key) or key.lower().endswith(("code", "value"))
+    return not may_be_secret and bool(_ORDINARY_VALUE.fullmatch(value.strip()))
 
 
 def is_filler(value: str) -> bool:

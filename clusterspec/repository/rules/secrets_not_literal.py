@@ -20,6 +20,7 @@ from typing import Any, TypeGuard
 
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.probes.secret_stores.forms import SECRET_IN_URL, find_captures, holds_secret
+from clusterspec.redaction import names
 from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
@@ -41,12 +42,6 @@ from clusterspec.repository.values import (
 from clusterspec.text import decode_base64_strictly
 
 _HMAC_KEY = os.urandom(32)
-SECRET = re.compile(
-    r"(?:^|[_.-]|(?<=[a-z]))(?:password|passwd|passphrase|pass|secret|token|apikey|api[_-]?key|secret[_-]?key|"
-    r"private[_-]?key|access[_-]?key|client[_-]?secret|encryption[_-]?key|credentials)$",
-    re.IGNORECASE,
-)
-"""Keys whose value is a secret."""
 REFERENCE_KEY = re.compile(
     r"(?:existing|vault|ref$|name$|path$|file$|policy|field|property|enabled|create|mount|class|audiences?|ttl|type)",
     re.IGNORECASE,
@@ -73,8 +68,6 @@ NON_SECRET_KEY = re.compile(
 _IDENTIFIER_KEY = re.compile(
     r"(?:^|[_.-])(?i:u?u?id|gu?id|arn)$|[a-z](?:I[dD]|Arn|ARN)$|(?i:handle|identifier)$"
 )
-_CREDENTIAL_WORD = re.compile(r"(?i)secret|session|token|key|pass|auth|hook")
-"""Marks identifiers that grant access, such as Vault's secret-id or a webhook's ID."""
 SATISFIES = "an ExternalSecret or a SealedSecret, and a reference to it"
 NOT_SECRET = re.compile(
     r"^(?:(?i:true|false|yes|off|none|null)|disabled|enabled|\d{1,6})?$|^[A-Z][A-Z0-9_]+$|^[./]|^-----BEGIN CERT"
@@ -83,7 +76,7 @@ NOT_SECRET = re.compile(
 SWITCH = re.compile(r"true|false|yes|off", re.IGNORECASE)
 FILE = re.compile(r"\.(?:cfg|conf|config|env|ini|json|properties|sh|toml|xml|ya?ml)$")
 LINE = re.compile(
-    r"^[ \t]{0,80}[\"']?[\w.-]{0,80}(?:passw(?:or)?d|secret|token|api_?key|private_?key)"
+    rf"^[ \t]{{0,80}}[\"']?[\w.-]{{0,80}}{names.CREDENTIAL_PATTERN}"
     r"[\"']?[ \t]*[:=][ \t]*[\"']?([^\"'\n]+)",
     re.IGNORECASE | re.MULTILINE,
 )
@@ -103,7 +96,7 @@ EXAMPLE_SECRET = re.compile(
 """Typical example passwords. In a manifest that may be applied, they count as real secrets."""
 SIGNS = (
     build_kind_pattern("Secret")
-    + r"|secretGenerator|(?i:passw(?:or)?d|secret|token|api_?key)"
+    + rf"|secretGenerator|(?i:{names.CREDENTIAL_PATTERN})"
     + r"[\"']?\s{0,40}(?:value)?[:=] *[\"']?(?!op://|ref\+)[\w+/]"
 )
 
@@ -304,13 +297,14 @@ def _find_literals(obj: RenderedObject) -> Iterator[tuple[str, str, str]]:
 
 
 def _is_identifier(key: str) -> bool:
-    return bool(_IDENTIFIER_KEY.search(key)) and not _CREDENTIAL_WORD.search(key)
+    # Some identifiers grant access, such as Vault's secret-id or a webhook's ID.
+    return bool(_IDENTIFIER_KEY.search(key)) and not names.may_be_secret(key) and "hook" not in key.lower()
 
 
 def _is_secret(key: str, value: str) -> bool:
     """Whether a Secret entry is a plaintext secret. An embedded file counts if any line sets a secret."""
     if (
-        not SECRET.search(key)
+        not names.is_credential(key)
         and not key.endswith("dockerconfigjson")
         and (FILE.search(key) or value.lstrip().startswith(("{", "#!")))
     ):
@@ -378,7 +372,7 @@ def _fingerprint_secret(secret: str) -> str:
 
 def _is_secret_setting(path: tuple[str | int, ...], value: Any) -> bool:
     key = str(path[-1])
-    if not isinstance(value, str) or not SECRET.search(key) or REFERENCE_KEY.search(key):
+    if not isinstance(value, str) or not names.is_credential(key) or REFERENCE_KEY.search(key):
         return False
     parent_keys = {str(parent) for parent in path[:-1]}
     if parent_keys & REFERENCE_FIELDS or any(
@@ -400,7 +394,7 @@ def _looks_like_name(key: str, value: str) -> bool:
         return True
     # Lower-case words with dashes ("secret: my-app-tls") are object names, unless the key says "pass".
     words = re.fullmatch(r"[a-z0-9]+(?:-[a-z0-9]+)+", text) is not None
-    return (words and not re.search(r"pass", key, re.IGNORECASE)) or text.lower() == key.lower()
+    return (words and not names.is_password(key)) or text.lower() == key.lower()
 
 
 def _format_path(path: tuple[str | int, ...]) -> str:
@@ -427,11 +421,11 @@ def _scan_environment(
 
 def _scan_terraform(block: Block) -> Iterator[Violation]:
     body = {key: value for key, value in block.body.items() if key != "default"}
-    if block.kind == "variable" and block.labels and SECRET.search(block.labels[0]):
+    if block.kind == "variable" and block.labels and names.is_credential(block.labels[0]):
         body = {block.labels[0]: block.body.get("default")}
     for key, value in body.items():
         if (
-            SECRET.search(key)
+            names.is_credential(key)
             and not REFERENCE_KEY.search(key)
             and _is_literal(value)
             and not _looks_like_name(key, value)
