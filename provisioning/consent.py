@@ -30,6 +30,7 @@ class Consent:
         procedure: Whether a resumed rebuild repeats or skips the user's own bootstrap command (the procedure)
             if that has already run. None repeats the command unless it built every Terraform layer.
         inventory: The inventory file, which appears in suggested commands.
+        secrets: How much the plan may read from Secrets. With "none" or "names", it trusts backups without them.
 
     """
 
@@ -38,6 +39,7 @@ class Consent:
     resume: bool = False
     procedure: Literal["repeat", "skip"] | None = None
     inventory: Path | None = None
+    secrets: Literal["none", "names", "referenced", "keys"] = "referenced"
 
 
 def read_current_identity(target: Target) -> str:

@@ -36,7 +36,7 @@ _KINDS_RECORDED_WHEN_OWNED = frozenset(
 
 
 def take_with_snapshot(
-    api: Api, namespace: str = "", *, secrets: SecretDetail = "names", logs: bool = False
+    api: Api, namespace: str = "", *, secrets: SecretDetail = "referenced", logs: bool = False
 ) -> tuple[Snapshot, Fingerprint]:
     """Return a snapshot as `health.capture_snapshot` does, and a fingerprint built from the same responses.
 
@@ -101,7 +101,7 @@ class _FingerprintBuilder:
             self._configs_in_args[ref] = [
                 config_ref for config_ref in candidates if config_ref in config_refs
             ]
-        self._revisions = revisions.list_revisions(items)
+        self._revisions += revisions.list_revisions(items)
 
     def fingerprint(self, snapshot: Snapshot, *, scrubbed: bool = False) -> Fingerprint:
         edges, appliers = Dependencies(snapshot), revisions.map_gitops_owners(snapshot)

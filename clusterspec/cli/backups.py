@@ -35,7 +35,7 @@ def add(commands: parsing.Commands) -> None:
         *("--kubeconfig", "--context", "--run-dir"),
         more=_HELP_DETAILS,
     )
-    check.add_scope(parser, secrets="names")
+    check.add_scope(parser)
     parser.add_argument(
         "--snapshot",
         type=parsing.parse_path,
@@ -70,7 +70,7 @@ def _run_backups(args: argparse.Namespace) -> CommandResult:
     from clusterspec.reports.causes import finding_to_cause
     from clusterspec.text import pluralize
 
-    live_only = ("kubeconfig", "context", "run_dir", "secrets", "no_logs", "forget")
+    live_only = ("kubeconfig", "context", "run_dir", "no_logs", "forget")
     if args.snapshot and (options := [name for name in live_only if getattr(args, name)]):
         raise Failure(f"--snapshot cannot be combined with --{options[0].replace('_', '-')}")
     settings = user_settings.load_settings(args)
@@ -132,6 +132,7 @@ def _load_snapshot(
     if args.namespace and all(ref.namespace != args.namespace for ref in snapshot.objects):
         raise Failure(f"{file} has no object in the namespace {args.namespace}")
     snapshot.namespace = args.namespace or snapshot.namespace
+    snapshot.secrets_declined = args.secrets in {"none", "names"}
     notes = (
         ["backups are shown only if the file contains their Kubernetes objects"]
         if snapshot.clock_inferred
@@ -160,7 +161,7 @@ def _take_snapshot(
     # Velero and Longhorn keep the backup objects for all namespaces in their own namespace. Therefore read every
     # permitted namespace, even with --namespace.
     take_snapshot = partial(
-        health.capture_snapshot, api, secrets=args.secrets or "names", logs=not args.no_logs
+        health.capture_snapshot, api, secrets=args.secrets or "referenced", logs=not args.no_logs
     )
     snapshot, notes = read_permitted_scope(
         take_snapshot, api, access.path, "", otherwise=args.namespace or ""
@@ -175,6 +176,8 @@ def _take_snapshot(
 
 def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
     """Return the reasons why the table may be incomplete."""
+    from clusterspec.health.backups import data, table
+    from clusterspec.health.secrets.unread import find_unread_secrets
     from clusterspec.text import pluralize
 
     if reason := snapshot.unread.get("PersistentVolumeClaim"):
@@ -184,4 +187,15 @@ def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
     if not rows and snapshot.clock_inferred:
         return ["the file contains no PVCs or databases"]
     unknown = sum(row.state == "unknown" for row in rows)
-    return [f"the backup status of {pluralize(unknown, 'table row')} is unknown"] if unknown else []
+    if not unknown:
+        return []
+    secrets = (
+        secret
+        for dataset in data.list_data(snapshot)
+        for secret in table.list_unread_secrets(snapshot, dataset)
+    )
+    unread = find_unread_secrets(snapshot, secrets)
+    return [
+        f"the backup status of {pluralize(unknown, 'table row')} is unknown",
+        *([unread.describe()] if unread else ()),
+    ]

@@ -31,7 +31,7 @@ def add(commands: parsing.Commands) -> None:
         *("--kubeconfig", "--context", "--run-dir"),
         more=_HELP_DETAILS,
     )
-    add_scope(parser, secrets="names")
+    add_scope(parser)
     parser.add_argument(
         "--snapshot",
         type=parsing.parse_path,
@@ -108,7 +108,7 @@ def add_verbosity(parser: argparse.ArgumentParser) -> None:
     parser.add_argument("--short", action="store_true", help="print JSON with only the causes and next steps")
 
 
-def add_scope(parser: argparse.ArgumentParser, secrets: str) -> None:
+def add_scope(parser: argparse.ArgumentParser, secrets: str = "referenced") -> None:
     """Add the options that limit what is read. ``secrets`` is the default shown in the help."""
     namespace_group = parser.add_mutually_exclusive_group()
     namespace_group.add_argument(
@@ -117,13 +117,18 @@ def add_scope(parser: argparse.ArgumentParser, secrets: str) -> None:
     namespace_group.add_argument(
         "-A", "--all-namespaces", action="store_true", help="all namespaces that you may read (the default)"
     )
+    add_secrets(parser, secrets)
+    parser.add_argument("--no-logs", action="store_true", help="do not read container logs")
+
+
+def add_secrets(parser: argparse.ArgumentParser, default: str = "referenced") -> None:
+    """Add the option that limits what is read from Secrets. ``default`` is only shown in the help."""
     parser.add_argument(
         "--secrets",
-        choices=("none", "names", "keys"),
-        help="how much to read from Secrets; with `keys` the API server also sends the values, which are "
-        f"discarded (default: {secrets})",
+        choices=("none", "names", "referenced", "keys"),
+        help="read the keys of all Secrets, or of the referenced ones, and discard the values; with `none` or "
+        f"`names`, the result does without them (default: {default})",
     )
-    parser.add_argument("--no-logs", action="store_true", help="do not read container logs")
 
 
 def _parse_namespace(text: str) -> str:

@@ -108,7 +108,7 @@ class ClusterCheck:
                 self.lists = cache(namespace)
                 self.api = self.api.caching(self.lists)
             return changes.take_with_snapshot(
-                self.api, namespace, secrets=args.secrets or "names", logs=not args.no_logs
+                self.api, namespace, secrets=args.secrets or "referenced", logs=not args.no_logs
             )
 
         if self._scope:

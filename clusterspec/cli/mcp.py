@@ -36,13 +36,7 @@ def add(commands: parsing.Commands) -> None:
         "--network", action="store_true", help="let check and verify also request the websites"
     )
     check.add_ca_file(parser)
-    parser.add_argument(
-        "--secrets",
-        choices=("none", "names", "keys"),
-        default="names",
-        help="how much check and verify read from Secrets; with `keys` the API server also sends the values, which "
-        "are discarded (default: names)",
-    )
+    check.add_secrets(parser)
     parser.add_argument(
         "--skill", action="store_true", help="print the agent skill file instead of starting the server"
     )

@@ -27,7 +27,7 @@ _Namespace = Annotated[
 _MAX_SECONDS = 3600
 _SECRETS_BLIND_SPOT = (
     "The keys of Secrets were not read, so a missing key or a changed value is not detected. "
-    "The operator can start the server with --secrets keys."
+    "The operator can start the server without --secrets."
 )
 _NETWORK_BLIND_SPOT = "No website was requested. The operator can start the server with --network."
 _SCENARIOS_BLIND_SPOT = (
@@ -49,7 +49,7 @@ class ServerConfig:
         accepted: A TOML file with the findings to ignore, or None.
         network: Whether the tools may also send requests to the cluster's websites.
         authorities: A PEM file of additional CA certificates for those requests, or None.
-        secrets: How much the tools may read from Secrets: "none", "names" or "keys".
+        secrets: How much the tools may read from Secrets: the value of `--secrets`, or None for the default.
 
     """
 
@@ -59,7 +59,7 @@ class ServerConfig:
     accepted: Path | None = None
     network: bool = False
     authorities: Path | None = None
-    secrets: str = "names"
+    secrets: str | None = None
 
     def cluster(self) -> list[str]:
         """Return the options that select the original cluster, even if the kubeconfig has since changed."""
@@ -72,11 +72,14 @@ class ServerConfig:
 
     def build_secrets_options(self) -> list[str]:
         """Return the option that limits what is read from Secrets, unless it has its default value."""
-        return [] if self.secrets == "names" else [f"--secrets={self.secrets}"]
+        return _format_option("secrets", self.secrets)
 
     def list_blind_spots(self) -> list[str]:
         """Return what the startup options hide from check and verify."""
-        is_hidden = {_SECRETS_BLIND_SPOT: self.secrets != "keys", _NETWORK_BLIND_SPOT: not self.network}
+        is_hidden = {
+            _SECRETS_BLIND_SPOT: self.secrets in {"none", "names"},
+            _NETWORK_BLIND_SPOT: not self.network,
+        }
         return [blind_spot for blind_spot, applies in is_hidden.items() if applies]
 
     def empty_folder(self) -> Path:
@@ -229,7 +232,11 @@ class Backups(Tool):
 
     def command(self, setting: ServerConfig) -> Command:
         """Build the command, which only lists backups and restores nothing."""
-        options = f"--run-dir={setting.out}", *_format_option("namespace", self.namespace)
+        options = (
+            f"--run-dir={setting.out}",
+            *_format_option("namespace", self.namespace),
+            *setting.build_secrets_options(),
+        )
         return Command(["backups", "--output=json", *setting.cluster(), *options], setting.folder)
 
     @classmethod
@@ -263,7 +270,16 @@ class NextNode(Tool):
     def command(self, setting: ServerConfig) -> Command:
         """Build the command, which only checks and drains nothing."""
         wait_option = _format_option("wait", f"{self.wait_seconds}s" if self.wait_seconds else None)
-        return Command(["next-node", "--output=json", *setting.cluster(), *wait_option], setting.folder)
+        return Command(
+            [
+                "next-node",
+                "--output=json",
+                *setting.cluster(),
+                *wait_option,
+                *setting.build_secrets_options(),
+            ],
+            setting.folder,
+        )
 
     @classmethod
     def answer(cls) -> Schema:

@@ -13,6 +13,7 @@ from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
 from typing import TYPE_CHECKING, Literal, NamedTuple
 
+from clusterspec.cli import check as check_command
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Status
 
@@ -21,6 +22,7 @@ if TYPE_CHECKING:
     from clusterspec.findings.finding import Finding
     from clusterspec.findings.rule import Check
     from clusterspec.health.snapshot import Snapshot
+    from clusterspec.health.snapshots.live import SecretDetail
     from clusterspec.probes.cluster.kubeapi import Api
 
 _HELP_DETAILS = """\
@@ -84,6 +86,7 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument(
         "--disable", action="append", default=[], metavar="REASON", help="disable this rule (repeatable)"
     )
+    check_command.add_secrets(parser)
     parser.set_defaults(operators=[], strict=False)
 
 
@@ -96,7 +99,10 @@ def _run_next_node(args: argparse.Namespace) -> CommandResult:
     settings = user_settings.load_settings(args)
     access = kubeconfig.find(args.kubeconfig, args.context)
     results, notes = _wait_until_safe(
-        Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"])), settings, args.wait
+        Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"])),
+        settings,
+        args.wait,
+        args.secrets or "referenced",
     )
     status = _get_exit_status(results)
     remarks = [*notes, _LIMITATIONS_NOTE]
@@ -111,14 +117,14 @@ def _run_next_node(args: argparse.Namespace) -> CommandResult:
     return CommandResult("\n".join(_format_results(access.cluster_name, results, remarks)), document, status)
 
 
-def _wait_until_safe(api: Api, settings: UserSettings, seconds: float) -> _Poll:
+def _wait_until_safe(api: Api, settings: UserSettings, seconds: float, secrets: SecretDetail) -> _Poll:
     """Poll until a drain is safe, and return the last poll. The API may be down while a node restarts."""
     from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 
     polls: list[_Poll] = []
 
     def poll() -> Status:
-        polls.append(_poll_cluster(api, settings))
+        polls.append(_poll_cluster(api, settings, secrets))
         return _get_exit_status(polls[-1].results)
 
     if seconds:
@@ -130,12 +136,12 @@ def _wait_until_safe(api: Api, settings: UserSettings, seconds: float) -> _Poll:
     return polls[-1]
 
 
-def _poll_cluster(api: Api, settings: UserSettings) -> _Poll:
+def _poll_cluster(api: Api, settings: UserSettings, secrets: SecretDetail) -> _Poll:
     from clusterspec import health
     from clusterspec.health.nodes.next_node import ANALYZERS
     from clusterspec.health.settings import unmatched
 
-    snapshot = health.capture_snapshot(api, secrets="names").with_expectations(
+    snapshot = health.capture_snapshot(api, secrets=secrets).with_expectations(
         replace(settings.expectations, before_drain=True)
     )
     return _Poll(
@@ -158,6 +164,8 @@ def _evaluate_check(snapshot: Snapshot, check: Check, settings: UserSettings) ->
     # A kind that could not be listed may hide a PodDisruptionBudget or a running backup.
     if unread := scenario.unread_in(snapshot):
         return _Result(scenario.id, scenario.title, "unknown", f"{unread[0]} objects could not be listed", ())
+    if check_coverage.unread_secrets:
+        return _Result(scenario.id, scenario.title, "unknown", check_coverage.why, ())
     if check_coverage.extent == "none":
         return _Result(scenario.id, scenario.title, "unsupported", check_coverage.why, ())
     return _Result(scenario.id, scenario.title, "pass", "", ())

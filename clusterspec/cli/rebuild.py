@@ -12,7 +12,7 @@ import shlex
 import sys
 from typing import TYPE_CHECKING
 
-from clusterspec.cli import parsing
+from clusterspec.cli import check, parsing
 from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
@@ -56,6 +56,7 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
     parser.add_argument(
         "--confirm-plan", metavar="SHA256", help="the plan hash, as printed by a run without this option"
     )
+    check.add_secrets(parser)
     parser.add_argument("--resume", action="store_true", help="continue an interrupted rebuild")
     parser.add_argument(
         "--destroy-only", action="store_true", help="destroy the cluster without rebuilding it"
@@ -117,7 +118,10 @@ def rebuild(args: argparse.Namespace) -> CommandResult:
     inventory = load(args.inventory, destroyed=args.resume)  # the kubeconfig may be gone by now
     if root:
         return _draft_config(root, ephemeral or (), inventory)
-    consent = Consent(args.confirm_target, args.confirm_plan, args.resume, procedure_action, args.inventory)
+    secrets = getattr(args, "secrets", None) or "referenced"
+    consent = Consent(
+        args.confirm_target, args.confirm_plan, args.resume, procedure_action, args.inventory, secrets
+    )
     with (
         trust_ca(inventory.cluster.ca_file),
         start.rebuild(inventory, consent, Console(), _confirm_plan, obstacles.find_bootstrap_blockers) as run,

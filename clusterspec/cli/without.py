@@ -7,7 +7,7 @@ import sys
 from collections.abc import Iterator
 from typing import TYPE_CHECKING
 
-from clusterspec.cli import parsing
+from clusterspec.cli import check, parsing
 from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
@@ -45,11 +45,13 @@ def add(commands: parsing.Commands) -> None:
         metavar="FILE",
         help="read a snapshot file instead of the cluster, as `clusterspec check` does",
     )
+    check.add_secrets(parser)
 
 
 def _run_without(args: argparse.Namespace) -> CommandResult:
     from clusterspec import health
     from clusterspec.health.nodes import failure_domains
+    from clusterspec.health.secrets.unread import find_unread_secrets
     from clusterspec.reports import console
     from clusterspec.text import join_with_and
 
@@ -72,12 +74,15 @@ def _run_without(args: argparse.Namespace) -> CommandResult:
         if not args.snapshot:
             raise
         raise Failure(f"{args.snapshot} cannot be read: it contains a malformed Kubernetes object") from error
+    unread = find_unread_secrets(snapshot, (secret for loss in losses for secret in loss.secrets))
+    remarks = [*([unread.describe()] if unread else ()), _LIMITATIONS_NOTE]
     style = console.Style.for_stream(sys.stdout)
-    lines = console.join_blocks(
-        [*(_format_loss(loss, style) for loss in losses), style.notes([_LIMITATIONS_NOTE])]
+    lines = console.join_blocks([*(_format_loss(loss, style) for loss in losses), style.notes(remarks)])
+    document = {"losses": [*map(_serialize_loss, losses)], "remarks": remarks}
+    status = _get_exit_status(losses)
+    return CommandResult(
+        "\n".join(lines), document, Status.UNKNOWN if unread and status is Status.OK else status
     )
-    document = {"losses": [*map(_serialize_loss, losses)], "remarks": [_LIMITATIONS_NOTE]}
-    return CommandResult("\n".join(lines), document, _get_exit_status(losses))
 
 
 def _get_exit_status(losses: list[Loss]) -> Status:
@@ -101,11 +106,12 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
             snapshot = health.load(parsing.resolve_snapshot(args.snapshot))
         except health.Unreadable as error:
             raise Failure(f"{args.snapshot} cannot be read: {error}") from None
+        snapshot.secrets_declined = args.secrets in {"none", "names"}
     else:
         access = kubeconfig.find(args.kubeconfig, args.context)
         api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
         # Logs are read because only a backup's log shows that it skipped files.
-        snapshot = health.capture_snapshot(api, secrets="none")
+        snapshot = health.capture_snapshot(api, secrets=args.secrets or "referenced")
     # A file without PVCs does not need to contain PersistentVolumes.
     required_kinds = (
         _REQUIRED_KINDS

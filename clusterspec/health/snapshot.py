@@ -68,6 +68,9 @@ class Snapshot(Objects):
         left_out: the files, logs and objects of a cluster dump that were skipped.
         incomplete: why objects may be missing from a dump, such as "it ends early"; "" if it seems intact.
         warnings: all warning Events.
+        absent: objects that a request by name did not find, although their kind could not be listed.
+        secret_errors: why each requested Secret could not be read.
+        secrets_declined: whether the user chose not to read the keys of Secrets. Like `secret_errors`, it is not saved.
         expectations: the user's settings for the cluster; they are not saved with the snapshot.
 
     """
@@ -88,6 +91,9 @@ class Snapshot(Objects):
         self.clock_inferred = clock_inferred
         self.left_out: tuple[LeftOut, ...] = ()
         self.incomplete = ""
+        self.absent = frozenset[Ref]()
+        self.secret_errors: Mapping[Ref, str] = {}
+        self.secrets_declined = False
         self.expectations = Expectations()
         self.warnings: list[JsonObject] = []
         self._events_by_object = defaultdict[Ref, list[JsonObject]](list)
@@ -102,6 +108,18 @@ class Snapshot(Objects):
         namespace = "" if kind == "Node" else involved.get("namespace") or ""
         self.warnings.append(item)
         self._events_by_object[Ref(kind, namespace, str(involved.get("name")))].append(item)
+
+    def lacks(self, ref: Ref) -> bool:
+        """Whether an object is known not to exist."""
+        return ref in self.absent or super().lacks(ref)
+
+    def is_unread_secret(self, secret: Ref) -> bool:
+        """Whether a Secret may exist, but its keys are unknown."""
+        item = self.get(secret)
+        # Only the API's list of names has no UIDs. A whole Secret without keys has no `data` either.
+        is_read = "data" in item or "uid" in get_mapping(item, "metadata")
+        # A cluster-scoped object does not say in which namespace its controller looks.
+        return not is_read and not self.lacks(secret) and bool(secret.namespace)
 
     def with_expectations(self, expectations: Expectations) -> Snapshot:
         """Return a copy of the snapshot that is evaluated with these expectations."""

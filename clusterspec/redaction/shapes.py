@@ -10,7 +10,7 @@ import re
 from collections.abc import Callable, Collection, Iterable, Mapping
 from typing import Any, cast
 
-from clusterspec.redaction import names
+from clusterspec.redaction import connections, names
 
 _COOKIES = (
     r"AUTH_SESSION_ID(?:_LEGACY)?|KEYCLOAK_[A-Z_]+|KC_(?:RESTART|AUTH_SESSION_HASH|STATE_CHECKER)|"
@@ -103,13 +103,6 @@ PATTERNS: tuple[tuple[str, re.Pattern[str], str], ...] = (
         r"\g<keep>",
     ),
     (
-        "credential",
-        re.compile(
-            r"(?P<keep>\b[a-z][a-z0-9+.-]{1,20}://[^\s:/@\[]{1,80}:)(?!\[redacted)[^\s@/]{1,200}(?=@)"
-        ),
-        r"\g<keep>",
-    ),
-    (
         "TOTP seed",
         re.compile(r"(?P<keep>otpauth(?::|%3A)\S{1,300}?secret(?:=|%3D))[A-Za-z2-7]{8,}(?:=|%3D)*"),
         r"\g<keep>",
@@ -159,6 +152,7 @@ _SECRET_DATA_KEYS = frozenset({"data", "stringData"})
 def redact_patterns(text: str) -> str:
     """Replace everything that looks like a secret, preserving line breaks and quotation marks."""
     lower_case = text.lower()
+    text = connections.redact_passwords(text, "[redacted: credential]")
     text = _redact_named_values(text, _PAIR, _is_secret_header, "header")
     for name, pattern, keep in PATTERNS:
         if name not in _KEYWORDS or any(map(lower_case.__contains__, _KEYWORDS[name])):

@@ -37,8 +37,9 @@ def pytest_addoption(parser: pytest.Parser) -> None:
     )
     parser.getgroup("clusterspec").addoption(
         "--read-secrets",
-        choices=("none", "names", "keys"),
-        help="how much of each Secret the cluster snapshot reads (default: keys, or names with --as-check)",
+        choices=("none", "names", "referenced", "keys"),
+        help="how much the cluster snapshot reads from Secrets; with none or names, scenarios do without their keys "
+        "(default: keys, or referenced with --as-check)",
     )
     parser.getgroup("clusterspec").addoption(
         "--without-logs", action="store_true", help="do not read pod logs for the cluster snapshot"
@@ -47,7 +48,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
 
 def get_snapshot_scope(config: pytest.Config) -> tuple[str, SecretDetail, bool]:
     """Return the snapshot's namespace, its level of access to Secrets, and whether it reads logs."""
-    secrets: SecretDetail = config.getoption("read_secrets") or ("names" if is_check(config) else "keys")
+    secrets: SecretDetail = config.getoption("read_secrets") or ("referenced" if is_check(config) else "keys")
     return config.getoption("as_check") or "", secrets, not config.getoption("without_logs")
 
 

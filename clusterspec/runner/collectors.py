@@ -9,6 +9,8 @@ from functools import partial
 
 from clusterspec import applications
 from clusterspec.faults import target_access
+from clusterspec.findings.ref import Ref
+from clusterspec.health.snapshots.secret_requests import LogRedactor
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.nameservers import dns, transfer, zone
@@ -88,7 +90,8 @@ def _read_log_tail(api: Api, pod: Pod) -> Iterable[str]:
     reply = api.request("GET", path, what=f"the log of {pod.namespace}/{pod.name}")
     if isinstance(reply, NetworkFailure) or reply.status != _OK:
         return [f"no log: {reply if isinstance(reply, NetworkFailure) else reply.status}"]
-    return reply.data.decode(errors="replace").splitlines()
+    log = reply.data.decode(errors="replace")
+    return LogRedactor(api).redact(Ref("Pod", pod.namespace, pod.name), log).splitlines()
 
 
 def _collect_zone_diff(target: Target) -> str:

@@ -28,6 +28,7 @@ from clusterspec.provisioning.lab.artifacts import tools as lab_tools
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.reports import gitignore, store
 from clusterspec.runner import layout
+lazy from clusterspec.health.snapshots.live import SecretDetail
 
 SPECIFICATION = "steps"
 """The folder of the step modules; everything else that pytest collects is an ordinary test."""
@@ -47,6 +48,7 @@ class Settings:
         run_id: The same in all processes of the run.
         worker: The xdist worker id; empty in the controller.
         plan: The hash of the Terraform plan that the user has confirmed.
+        secrets: How much the plan of a rebuild may read from Secrets (``--read-secrets``).
     """
 
     root: Path
@@ -60,11 +62,12 @@ class Settings:
     run_id: str
     worker: str = ""
     plan: str | None = None
+    secrets: SecretDetail = "referenced"
 
     @property
     def rebuild(self) -> Consent | None:
         """The user's confirmations for rebuilding a real cluster; None without ``--target=terraform``."""
-        consent = Consent(self.confirmed, self.plan, inventory=self.inventory)
+        consent = Consent(self.confirmed, self.plan, inventory=self.inventory, secrets=self.secrets)
         return consent if self.provider == "terraform" else None
 
     @property
@@ -244,6 +247,7 @@ def pytest_configure(config: pytest.Config) -> None:
         keep=bool(config.getoption("keep")),
         confirmed=config.getoption("confirm_target"),
         plan=config.getoption("confirm_plan"),
+        secrets=config.getoption("read_secrets", None) or "referenced",
         faults=tuple(config.getoption("fault") or ()),
         out=Path(out).absolute(),
         keeps_report=keeps_report,

@@ -31,6 +31,7 @@ HEADINGS = {
     "volumes": "the data of these volumes is lost, unless you restore it:",
     "inline_volumes": "this data outside PVCs is lost too, if the destroy removes its node or its server:",
     "backups": "their backups, which only help if they are stored outside this cluster:",
+    "unread_secrets": "NOT CHECKED: whether the cluster still has the passwords of these backups:",
     "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
     "restore_needs": "a restore needs the following, and the rebuild REMOVES them; keep a copy or a fallback:",
     "procedure": "the procedure:",
@@ -111,7 +112,7 @@ def propose_plan(site: RebuildContext, identity: str, obstacles: ObstacleFinder 
         "untested": sentinels.list_untested_kinds(site.rebuild),
         "procedure": shell.describe_procedure(site.rebuild, site.tool.environment),
         "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
-        **recoverability.assess(site.inventory),
+        **recoverability.assess(site.inventory, secrets=site.secrets),
     }
     return save_agreement(journal, content)
 
@@ -137,7 +138,7 @@ def require_unchanged(site: RebuildContext, agreed: RebuildPlan) -> None:
     ]
     if site.checkout.require_pushed_commit() != agreed.content["commit"]:
         changes.append("the repository has changed")
-    assessment = recoverability.assess(site.inventory)
+    assessment = recoverability.assess(site.inventory, secrets=site.secrets)
     messages = {"volumes": "the volume {} is new", "without_backup": "{} has lost its backup"}
     for key, message in messages.items():
         if key in agreed.content:

@@ -10,6 +10,7 @@ from clusterspec import health, paths
 from clusterspec.health.backups import restores, table
 from clusterspec.health.gitops import settling
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.snapshots.live import SecretDetail
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild
@@ -141,11 +142,11 @@ def list_data_at_risk(inventory: Inventory) -> dict[str, list[str]]:
         ) from error
 
 
-def describe_volume_backups(inventory: Inventory) -> list[str]:
+def describe_volume_backups(inventory: Inventory, secrets: SecretDetail = "referenced") -> list[str]:
     """Describe the backups of each PVC and database, as in `clusterspec backups`."""
     try:
         # Only a backup's log shows whether it skipped files.
-        snapshot = health.capture_snapshot(connect_api(inventory), secrets="none")
+        snapshot = health.capture_snapshot(connect_api(inventory), secrets=secrets)
     except CannotObserve:
         return ["not known, as the cluster did not list its objects; try `clusterspec backups`"]
     return describe_backups_in(snapshot, inventory)
@@ -177,6 +178,8 @@ def _describe_row(row: table.Row) -> Iterator[str]:
     state = "no backup outside this cluster" if is_in_cluster else row.state
     yield f"{format_row_name(row)}: {state}"
     yield from map(_describe_backup, row.backups)
+    if row.state == "unknown":
+        yield from row.notes
     if row.last_proven_restore:
         yield f"the last proven restore: {row.last_proven_restore.at}"
 

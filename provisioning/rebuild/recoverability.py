@@ -10,7 +10,9 @@ from typing import Any
 from clusterspec import health
 from clusterspec.health.backups import table
 from clusterspec.health.backups.model import INLINE_VOLUME
+from clusterspec.health.secrets.unread import find_unread_secrets, list_backup_secrets
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.health.snapshots.live import SecretDetail
 from clusterspec.inventory import Inventory
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import live, restore_needs
@@ -29,26 +31,34 @@ _BACKUP_STATE_RANKS = {
 """The rank of each backup state; higher is better. States that are not listed have rank 0."""
 
 
-def take_snapshot(inventory: Inventory) -> Snapshot:
-    """Read the cluster, including Secret names, which identify backup credentials. Raises CannotObserve."""
-    return health.capture_snapshot(live.connect_api(inventory), secrets="names")
+def take_snapshot(inventory: Inventory, secrets: SecretDetail) -> Snapshot:
+    """Read the cluster, including the Secrets that backups depend on. Raises CannotObserve."""
+    return health.capture_snapshot(live.connect_api(inventory), secrets=secrets)
 
 
-def assess(inventory: Inventory, snapshot: Snapshot | None = None) -> dict[str, Any]:
+def assess(
+    inventory: Inventory, snapshot: Snapshot | None = None, secrets: SecretDetail = "referenced"
+) -> dict[str, Any]:
     """Return the plan entries that list the data to be lost, its backups, and what a restore requires.
 
     Raises UserError if the data cannot be listed.
     """
     losses = live.list_data_at_risk(inventory)
     try:
-        snapshot = take_snapshot(inventory) if snapshot is None else snapshot
+        snapshot = take_snapshot(inventory, secrets) if snapshot is None else snapshot
         cluster = AddressMap(snapshot, inventory, live.connect_api(inventory).server)
     except CannotObserve:
         unknown = ["NOT CHECKED: the cluster did not list its objects"]
-        return {**losses, "backups": live.describe_volume_backups(inventory), "restore_needs": unknown}
+        return {
+            **losses,
+            "backups": live.describe_volume_backups(inventory, secrets),
+            "restore_needs": unknown,
+        }
     rows = {live.format_row_name(row): row for row in live.list_backup_rows(snapshot, inventory)}
+    unread = find_unread_secrets(snapshot, list_backup_secrets(snapshot))
     return {
         **losses,
+        "unread_secrets": [sanitize_text(unread.describe())] if unread else [],
         "inline_volumes": [sanitize_text(name) for name, row in rows.items() if row.kind == INLINE_VOLUME],
         "backups": live.describe_backups_in(snapshot, inventory),
         "backup_states": {name: row.state for name, row in rows.items()},

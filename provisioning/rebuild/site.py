@@ -8,6 +8,7 @@ from datetime import datetime
 from functools import partial
 from pathlib import Path
 
+from clusterspec.health.snapshots.live import SecretDetail
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild
@@ -34,9 +35,10 @@ class RebuildContext:
     layers: tuple[Layer, ...]
     tool: TerraformCli
     checkout: Checkout
+    secrets: SecretDetail = "referenced"
 
     @classmethod
-    def of(cls, inventory: Inventory) -> RebuildContext:
+    def of(cls, inventory: Inventory, secrets: SecretDetail = "referenced") -> RebuildContext:
         """Resolve the inventory's rebuild settings without contacting any server. Raises UserError."""
         rebuild = inventory.rebuild
         if rebuild is None:
@@ -47,7 +49,7 @@ class RebuildContext:
         else:
             tool = TerraformCli.find(rebuild.binary, variables)
         checkout = Checkout(rebuild.root.resolve(), tool.environment)
-        return cls(inventory, rebuild, states.resolve(rebuild), tool, checkout)
+        return cls(inventory, rebuild, states.resolve(rebuild), tool, checkout, secrets)
 
     @property
     def name(self) -> str:

@@ -109,7 +109,7 @@ def _require_confirmed_name(inventory: Inventory, consent: Consent) -> RebuildCo
             f"{THROWAWAY_ADVICE}\n  or: to allow it, add {OPTION}={name}",
         )
     refuse_outside_its_lab(inventory)
-    return RebuildContext.of(inventory)
+    return RebuildContext.of(inventory, consent.secrets)
 
 
 def _start_rebuild(

@@ -44,7 +44,7 @@ def collect_terms(site: RebuildContext, identity: str, salt: str = "") -> Rebuil
     salt, rebuild = salt or secrets.token_hex(16), site.rebuild
     states = backends.find_backends(rebuild, site.tool.environment)
     try:
-        snapshot = recoverability.take_snapshot(site.inventory)
+        snapshot = recoverability.take_snapshot(site.inventory, site.secrets)
         rebuild_dependencies = dependencies.find_dependencies(site, snapshot, states)
     except CannotObserve as error:
         raise UserError(

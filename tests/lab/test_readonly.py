@@ -73,7 +73,9 @@ def test_readonly_scenarios_send_no_write_requests_and_read_only_listed_secrets(
     pinned = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text())
     unsupported = {name for name, one in done.verdicts.items() if one == "unsupported"}
     lacking = {name for name in unsupported if pinned[name].expected != "unsupported"}
-    assert lacking == {
+    # The role may not read the Secrets of workloads and backups.
+    assert "moved-pods-start" in lacking
+    assert lacking - {"moved-pods-start", "backups-work"} == {
         "cluster-certificates-valid[the operator's kubeconfig]",
         "rbac-as-accepted",
         "nothing-lost",

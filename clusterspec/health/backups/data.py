@@ -9,7 +9,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 
 from clusterspec.findings.ref import Ref
-from clusterspec.health.backups import cron_jobs, inline_volumes, longhorn, plans, postgres, stores, tools
+from clusterspec.health.backups import (
+    credentials,
+    cron_jobs,
+    inline_volumes,
+    longhorn,
+    plans,
+    postgres,
+    stores,
+    tools,
+)
 from clusterspec.health.backups.model import ETCD, INLINE_VOLUME, PVC_KIND, Backup, Copied
 from clusterspec.health.backups.objects import get_by_kind, is_made_by_a_tool, list_dependencies, uid_of
 from clusterspec.health.fields import get_creation_time, get_owner, is_scratch
@@ -103,7 +112,7 @@ class _Index:
         for backup in plans.backups(snapshot):
             for ref in backup.data:
                 self.configured_backups[ref].append(backup)
-            for copied in backup.copied:
+            for copied in credentials.flag_replaced_password(snapshot, backup):
                 if _matches_current_pvc(snapshot, copied):
                     self.copied[copied.data].append((backup, copied))
             for need in backup.needs:

@@ -414,6 +414,22 @@ def _check_required_age(snapshot: Snapshot, dataset: Data) -> Iterator[Finding]:
     )
 
 
+def list_unconfirmed_requirements(snapshot: Snapshot) -> Iterator[str]:
+    """Describe the data whose required backup may exist, but is not confirmed."""
+    for pattern, seconds in snapshot.expectations.promised_backups.items():
+        for dataset in data.list_data(snapshot):
+            name = data.format_name(dataset.ref)
+            newest = max((evidence.ended for _, evidence in dataset.whole_copies), default="")
+            # A doubt without any backup only reflects the scope of the snapshot.
+            is_unconfirmed = dataset.backups and snapshot.age(newest) > seconds
+            if (
+                fnmatchcase(name, pattern)
+                and is_unconfirmed
+                and _may_meet_age_limit(snapshot, dataset, seconds)
+            ):
+                yield f"the required backup of {name} is not confirmed: {dataset.doubt}"
+
+
 def _may_meet_age_limit(snapshot: Snapshot, dataset: Data, limit_seconds: float) -> bool:
     """Whether an unconfirmed backup could meet the age limit. Guessed and outdated backups cannot."""
     uncertain_evidence = [

@@ -9,7 +9,7 @@ from typing import Literal
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
-from clusterspec.health.backups import data, inline_volumes, longhorn, stores, tools
+from clusterspec.health.backups import credentials, data, inline_volumes, longhorn, stores, tools
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.model import PVC_KIND, Backup
 from clusterspec.health.backups.objects import PvcUsers, text_at
@@ -17,6 +17,7 @@ from clusterspec.health.fields import get_creation_time
 from clusterspec.health.operators.descriptions import values_at
 from clusterspec.health.scenarios.selection import select_findings
 from clusterspec.health.scheduling.node_fit import find_volume_nodes, get_bound_pv
+from clusterspec.health.secrets.unread import find_unread_secrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage.claims import CLAIM_LOST
 from clusterspec.health.storage.lost_data import CLAIM_MADE_ANEW, VOLUME_DATA_GONE
@@ -148,6 +149,11 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
     backup_plans = {*dataset.destination_of, *(backup.plan for backup in dataset.backups)}
     last_restore, restore_failures = _summarize_restore_tests(snapshot, ref)
     notes = [_describe_inline_volume(ref, usage)] if usage else []
+    state = _derive_state(snapshot, dataset, summaries, _select_problems(dataset, findings))
+    if state == "unknown" and (
+        unread := find_unread_secrets(snapshot, list_unread_secrets(snapshot, dataset))
+    ):
+        notes.append(unread.summary)
     return Row(
         ref.kind,
         ref.namespace,
@@ -155,12 +161,18 @@ def _build_row(snapshot: Snapshot, dataset: Data) -> Row:
         applications=tuple(f"{user.kind} {user.name}" for user in users if user not in backup_plans),
         size=text_at(item, "status.capacity.storage", "spec.resources.requests.storage", "spec.storage.size"),
         replicas=_count_replicas(snapshot, dataset),
-        state=_derive_state(snapshot, dataset, summaries, _select_problems(dataset, findings)),
+        state=state,
         backups=tuple(summaries),
         findings=tuple(f"{finding.object}: {finding.reason}" for finding in findings),
         notes=(*notes, *_list_notes(dataset), *restore_failures),
         last_proven_restore=last_restore,
     )
+
+
+def list_unread_secrets(snapshot: Snapshot, dataset: Data) -> list[Ref]:
+    """Return the unread Secrets of the backups that contain the data."""
+    backups = (backup for backup in dataset.backups if backup.plan in dataset.copies)
+    return [secret for backup in backups for secret in credentials.list_unread_secrets(snapshot, backup)]
 
 
 def _select_row_findings(snapshot: Snapshot, dataset: Data) -> list[Finding]:
@@ -228,11 +240,12 @@ def _select_displayed_backups(dataset: Data) -> list[Backup]:
 def _summarize_backup(snapshot: Snapshot, dataset: Data, backup: Backup) -> Copy:
     evidence = dataset.copies.get(backup.plan)
     where, node = _classify_location(snapshot, dataset, stores.locate_store(snapshot, backup, evidence))
+    is_unconfirmed = evidence and credentials.list_unread_secrets(snapshot, backup)
     return Copy(
         backup.tool,
         str(backup.plan),
         ", ".join(backup.schedules),
-        data.get_last_backup_time(snapshot, dataset, backup),
+        None if is_unconfirmed else data.get_last_backup_time(snapshot, dataset, backup),
         backup.is_suspended,
         f"the {where}{node and f', {node}'}" if where.startswith("same") else "",
         where,
@@ -250,6 +263,7 @@ def _has_manual_first_run(snapshot: Snapshot, dataset: Data) -> bool:
         for plan in dataset.plans
         if not (plan.runs or plan.last_success or plan.is_suspended)
         for one_off, evidence in dataset.whole_copies
+        if not credentials.list_unread_secrets(snapshot, one_off)
     )
 
 
@@ -268,7 +282,10 @@ def _derive_state(
     states: dict[State, object] = {  # the first state that applies wins
         "backed up": _has_manual_first_run(snapshot, dataset)
         or any(summary in active for summary in complete),
-        "unknown": dataset.guess or has_unknown_result or (dataset.doubt and not active),
+        "unknown": dataset.guess
+        or has_unknown_result
+        or (dataset.doubt and not active)
+        or (not complete and list_unread_secrets(snapshot, dataset)),
         "in part": any(summary.part for summary in active),  # only some files are backed up
         "not yet": active,
         "suspended": any(summary.suspended for summary in summaries),

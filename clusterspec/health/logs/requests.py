@@ -11,6 +11,7 @@ from urllib.parse import urlencode
 from clusterspec.findings.ref import Ref
 from clusterspec.health.logs.sources import NotRead, Run, Why
 from clusterspec.health.snapshot import Snapshot, UnreadLog
+from clusterspec.health.snapshots.secret_requests import LogRedactor
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.kube.conditions import get_condition
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
@@ -41,9 +42,13 @@ class NoLogs:
 
 
 class ApiLogs:
-    """A `LogSource` for the API. It gives up on a failing kubelet that has not served any log."""
+    """A `LogSource` for the API. It gives up on a failing kubelet that has not served any log.
 
-    def __init__(self, api: Api, snapshot: Snapshot) -> None:
+    Each log is returned without its pod's secrets, unless it is `raw` because a `Scrubber` redacts it later.
+    """
+
+    def __init__(self, api: Api, snapshot: Snapshot, *, raw: bool = False) -> None:
+        self._redactor = None if raw else LogRedactor(api, reads_secrets=not snapshot.secrets_declined)
         self._api, self._snapshot = api, snapshot
         self._responsive_nodes: set[str] = set()
         self._failures = defaultdict[str, list[NotRead]](list)
@@ -63,7 +68,8 @@ class ApiLogs:
             data = self._fetch_from_node(run, options)
         if data.startswith(b"unable to retrieve container logs"):
             raise NotRead(Why.REMOVED)
-        return data.decode(errors="replace")
+        log = data.decode(errors="replace")
+        return self._redactor.redact(run.pod, log) if self._redactor else log
 
     def reclassify_failures(self, unread: Iterable[UnreadLog]) -> list[UnreadLog]:
         """Reclassify kubelet failures as plain request failures if that kubelet served other logs."""

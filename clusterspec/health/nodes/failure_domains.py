@@ -7,13 +7,15 @@ from dataclasses import dataclass, replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.backups import data, longhorn, stores
+from clusterspec.health.backups import credentials, data, longhorn, stores
 from clusterspec.health.backups.data import Data
 from clusterspec.health.backups.objects import PvcUsers
 from clusterspec.health.fields import PodIndex, is_ready, is_scratch
+from clusterspec.health.nodes.next_node import find_missing_start_objects
 from clusterspec.health.nodes.optional_nodes import is_offline_optional_node
 from clusterspec.health.nodes.roles import is_control_plane
 from clusterspec.health.scheduling.node_fit import find_volume_nodes, get_bound_pv, list_pvcs, node_of
+from clusterspec.health.secrets.unread import find_unread_secrets, list_workload_secrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.kube.fields import labels_of
@@ -59,6 +61,7 @@ class GoneData:
             none.
         has_peers: whether the PVC's StatefulSet has PVCs in other domains, which may hold replicas of the data.
         doubt: why it is unknown whether the data survives; "" if the outcome is known.
+        secrets: the unread Secrets of that backup.
 
     """
 
@@ -66,6 +69,7 @@ class GoneData:
     backup: str
     has_peers: bool
     doubt: str = ""
+    secrets: tuple[Ref, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,6 +83,7 @@ class Loss:
         stopped: the workloads that stay down, each with the reason.
         moved: the workloads that lose all their pods but could start elsewhere.
         data: the PVCs and databases stored only in this domain.
+        secrets: the Secrets that the moved workloads and the surviving backups require.
 
     """
 
@@ -88,6 +93,7 @@ class Loss:
     stopped: dict[Ref, str]
     moved: tuple[Ref, ...]
     data: tuple[GoneData, ...]
+    secrets: tuple[Ref, ...] = ()
 
 
 def group_nodes_by_label(snapshot: Snapshot, label: str) -> dict[str, list[Ref]]:
@@ -114,7 +120,13 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
     cluster.begin(())
     stopped: dict[Ref, str] = {}
     moved: list[Ref] = []
+    rescheduled: list[Ref] = []
     pods = snapshot.derived(PodIndex)
+    cannot_start = {
+        workload: f"its next pod cannot start because of {finding.object} ({finding.reason})"
+        for finding in find_missing_start_objects(snapshot)
+        for workload in finding.related
+    }
     for workload in pods.of:
         ready = [pod for _, pod in pods.alive(workload) if is_ready(pod)]
         affected_pods = [
@@ -125,8 +137,13 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
         obstacles = [
             obstacle
             for pod in affected_pods
-            if (obstacle := _schedule_replacement(cluster, workload, pod, lost_pvcs))
+            if (
+                obstacle := _schedule_replacement(cluster, workload, pod, lost_pvcs)
+                or cannot_start.get(workload)
+            )
         ]
+        if len(obstacles) < len(affected_pods):
+            rescheduled.append(workload)
         surviving_count = len(ready) - len(obstacles)
         if not surviving_count:
             stopped[workload] = obstacles[0]
@@ -138,13 +155,16 @@ def simulate_domain_loss(snapshot: Snapshot, label: str, value: str) -> Loss:
             stopped[workload] = f"{surviving_count} of its {len(ready)} pods remain, which is not a majority"
         elif len(affected_pods) == len(ready):
             moved.append(workload)
+    lost_data = tuple(_find_lost_data(snapshot, lost, lost_pvcs))
+    backup_secrets = (secret for dataset in lost_data if not dataset.has_peers for secret in dataset.secrets)
     return Loss(
         f"{label}={value}",
         tuple(sorted(node.name for node in lost)),
         _explain_quorum_loss(snapshot, lost),
         stopped,
         tuple(moved),
-        tuple(_find_lost_data(snapshot, lost, lost_pvcs)),
+        lost_data,
+        (*list_workload_secrets(snapshot, rescheduled), *backup_secrets),
     )
 
 
@@ -219,8 +239,9 @@ def _assess_lost_data(snapshot: Snapshot, dataset: Data, lost_refs: set[Ref]) ->
     for backup, evidence in dataset.whole_copies:
         store = stores.locate_store(snapshot, backup, evidence)
         if _can_survive(store, lost_refs):
-            doubt = _explain_unknown_location(store, backup.plan)
-            surviving.append(GoneData(dataset.ref, evidence.ended, has_peers, doubt))
+            unread = find_unread_secrets(snapshot, credentials.list_unread_secrets(snapshot, backup))
+            doubt = unread.summary if unread else _explain_unknown_location(store, backup.plan)
+            surviving.append(GoneData(dataset.ref, evidence.ended, has_peers, doubt, unread.secrets))
     if surviving:
         return max(surviving, key=lambda outcome: (not outcome.doubt, outcome.backup))
     return GoneData(dataset.ref, "", has_peers, _explain_possible_backup(snapshot, dataset, lost_refs))
@@ -278,6 +299,28 @@ def check_failure_domains(snapshot: Snapshot) -> Iterator[Finding]:
         for value, nodes in by_value.items():
             if not all(is_offline_optional_node(snapshot, node) for node in nodes):
                 yield from _report_loss(simulate_domain_loss(snapshot, label, value))
+
+
+def list_required_secrets(snapshot: Snapshot) -> Iterator[Ref]:
+    """Yield the Secrets on which surviving the loss of each of `Expectations.failure_domains` depends."""
+    for loss in snapshot.derived(_simulate_required_losses):
+        yield from loss.secrets
+
+
+def list_doubts(snapshot: Snapshot) -> Iterator[str]:
+    """Describe the data that may or may not survive the loss of one of `Expectations.failure_domains`."""
+    for loss in snapshot.derived(_simulate_required_losses):
+        for dataset in (dataset for dataset in loss.data if dataset.doubt and not dataset.has_peers):
+            yield f"{dataset.ref} may not survive the loss of {loss.domain}: {dataset.doubt}"
+
+
+def _simulate_required_losses(snapshot: Snapshot) -> list[Loss]:
+    return [
+        simulate_domain_loss(snapshot, label, value)
+        for label in snapshot.expectations.failure_domains
+        for value, nodes in group_nodes_by_label(snapshot, label).items()
+        if not all(is_offline_optional_node(snapshot, node) for node in nodes)
+    ]
 
 
 def _report_loss(domain_loss: Loss) -> Iterator[Finding]:

@@ -35,6 +35,7 @@ from clusterspec.health.references.missing import KEY_NOT_FOUND
 from clusterspec.health.scheduling import rescheduling
 from clusterspec.health.scheduling.node_fit import node_of
 from clusterspec.health.scheduling.rescheduling import NEXT_POD_UNSCHEDULABLE, NO_SPARE_CAPACITY
+from clusterspec.health.secrets.unread import list_workload_secrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.storage import redundancy
 from clusterspec.jsonobjects import mapping_or_empty
@@ -160,20 +161,33 @@ def _check_last_replicas(snapshot: Snapshot) -> Iterator[Finding]:
             yield Finding.of(LAST_REPLICA, workload, message, because=(workload,))
 
 
+def _is_serving(snapshot: Snapshot, workload: Ref) -> bool:
+    """Whether a long-running workload, including an operator's such as a database cluster, has a ready pod."""
+    is_long_running = workload.kind not in {"Job", "CronJob", "Pod"} and not is_scratch(snapshot, workload)
+    return is_long_running and any(is_ready(pod) for _, pod in snapshot.derived(PodIndex).alive(workload))
+
+
+def find_missing_start_objects(snapshot: Snapshot) -> Iterator[Finding]:
+    """Report the missing objects and keys without which a pod cannot start."""
+    for finding in list_confirmed_findings(snapshot):
+        is_missing = finding.rule in {NOT_FOUND, KEY_NOT_FOUND} and finding.object.kind in _NEEDED_AT_START
+        if is_missing and not finding.suspect:
+            yield finding
+
+
+def list_required_secrets(snapshot: Snapshot) -> Iterator[Ref]:
+    """Yield the Secrets that the pods need which a drain could evict."""
+    serving = (workload for workload in snapshot.derived(PodIndex).of if _is_serving(snapshot, workload))
+    return list_workload_secrets(snapshot, serving)
+
+
 def find_restart_blockers(snapshot: Snapshot) -> Iterator[Finding]:
     """Report running pods that could not restart: no eligible node, no capacity, or a missing object."""
-
-    def is_serving(workload: Ref) -> bool:
-        is_long_running = workload.kind in {"Deployment", "StatefulSet", "DaemonSet"} and not is_scratch(
-            snapshot, workload
-        )
-        return is_long_running and any(is_ready(pod) for _, pod in snapshot.derived(PodIndex).alive(workload))
-
-    for finding in list_confirmed_findings(snapshot):
-        is_needed = finding.rule in {NOT_FOUND, KEY_NOT_FOUND} and finding.object.kind in _NEEDED_AT_START
-        if (is_needed or finding.rule is NEXT_POD_UNSCHEDULABLE) and any(
-            map(is_serving, (finding.object, *finding.related))
-        ):
+    unschedulable = (
+        finding for finding in list_confirmed_findings(snapshot) if finding.rule is NEXT_POD_UNSCHEDULABLE
+    )
+    for finding in (*find_missing_start_objects(snapshot), *unschedulable):
+        if any(_is_serving(snapshot, ref) for ref in (finding.object, *finding.related)):
             yield finding
     yield from (
         finding for finding in rescheduling.check_node_loss(snapshot) if finding.rule is NO_SPARE_CAPACITY

@@ -1,18 +1,22 @@
 """Determines how much of a snapshot a scenario could check, which decides whether it can pass."""
 
 from collections import defaultdict
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from typing import Literal
 
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Check
 from clusterspec.health.analysis import collect_findings
+from clusterspec.health.backups import problems
 from clusterspec.health.causes import walk
 from clusterspec.health.fields import PodIndex, is_ready, is_scratch
+from clusterspec.health.nodes import failure_domains, next_node
 from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.scenarios.definitions import Scenario, scenario_of
 from clusterspec.health.scenarios.selection import is_reported_by
+from clusterspec.health.secrets import unread as unread_secrets
+from clusterspec.health.secrets.unread import UnreadSecrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import NotJudged
@@ -33,6 +37,19 @@ _IN_PROGRESS_TEXTS = {
     "workloads": "may still be starting",
     "terminating": "is being deleted and may be within its grace period",
 }
+_REQUIRED_SECRETS: Mapping[Check, Callable[[Snapshot], Iterable[Ref]]] = {
+    "backups": unread_secrets.list_backup_secrets,
+    "comeback": next_node.list_required_secrets,
+    "next-secrets": unread_secrets.list_workload_secrets,
+    "references": unread_secrets.list_workload_secrets,
+    "spreading": failure_domains.list_required_secrets,
+}
+"""The Secrets whose keys each check needs to pass."""
+_DOUBTS: Mapping[Check, Callable[[Snapshot], Iterable[str]]] = {
+    "backups": problems.list_unconfirmed_requirements,
+    "spreading": failure_domains.list_doubts,
+}
+"""Why a requirement of the inventory is neither met nor violated for certain."""
 
 
 @dataclass(frozen=True, slots=True)
@@ -44,6 +61,7 @@ class Coverage:
         judged: The number of objects that were checked.
         gaps: The groups of objects or logs that were not checked, each with the reason.
         lacks_needed_kind: Whether a kind in `Scenario.needs` could not be read.
+        unread_secrets: The Secrets that the scenario needs to pass, if any were not read.
 
     """
 
@@ -52,6 +70,7 @@ class Coverage:
     judged: int = 0
     gaps: tuple[NotJudged, ...] = ()
     lacks_needed_kind: bool = False
+    unread_secrets: UnreadSecrets | None = None
 
 
 def measure_coverage(snapshot: Snapshot, check: Check) -> Coverage:
@@ -69,6 +88,14 @@ def measure_coverage(snapshot: Snapshot, check: Check) -> Coverage:
         coverage = replace(coverage, gaps=(*left_out, *coverage.gaps))
     if snapshot.incomplete and coverage.extent != "refused":
         return replace(coverage, extent="unknown", why=f"the snapshot is incomplete: {snapshot.incomplete}")
+    if check in _REQUIRED_SECRETS and coverage.extent in {"all", "part"}:
+        unread = unread_secrets.find_unread_secrets(snapshot, _REQUIRED_SECRETS[check](snapshot))
+        # A dump rarely has Secrets, and its missing kinds are already reported.
+        if unread and (unread.why or check != "references"):
+            extent = "unknown" if unread.is_failure else "part"
+            return replace(coverage, extent=extent, why=unread.describe(), unread_secrets=unread)
+    if coverage.extent == "all" and check in _DOUBTS and (doubt := next(iter(_DOUBTS[check](snapshot)), "")):
+        return replace(coverage, extent="unknown", why=doubt)
     return coverage
 
 

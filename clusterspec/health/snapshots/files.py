@@ -149,6 +149,7 @@ def to_json(snapshot: Snapshot) -> JsonObject:
             for log in snapshot.logs
         ],
         **({"unreadLogs": unread_logs} if unread_logs else {}),
+        **({"absent": sorted(map(str, snapshot.absent))} if snapshot.absent else {}),
         **({"clockInferred": True} if snapshot.clock_inferred else {}),
         **({"leftOut": [*map(asdict, snapshot.left_out)]} if snapshot.left_out else {}),
         **({"incomplete": snapshot.incomplete} if snapshot.incomplete else {}),
@@ -187,6 +188,7 @@ def from_json(document: JsonObject) -> Snapshot:
         for part in document.get("leftOut", ())
     )
     snapshot.incomplete = document.get("incomplete", "")
+    snapshot.absent = frozenset(map(Ref.parse, document.get("absent", ())))
     return snapshot
 
 
@@ -218,7 +220,7 @@ def _add_key_lists(item: JsonObject) -> JsonObject:
 
 
 def save(snapshot: Snapshot, path: Path) -> None:
-    """Write a snapshot as JSON, compressed if the name ends in ".gz". Raises OSError."""
+    """Write a snapshot as JSON that only its owner can read, compressed if the name ends in ".gz". Raises OSError."""
     content = json.dumps(to_json(snapshot), separators=(",", ":")).encode() + b"\n"
     atomic.save(path, gzip.compress(content, 6) if path.suffix == ".gz" else content, private=True)
 

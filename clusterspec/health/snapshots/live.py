@@ -1,6 +1,6 @@
 """Takes a snapshot from an API server: one list of each kind, and the logs of a few containers."""
 
-from collections.abc import Callable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from typing import Literal
@@ -12,12 +12,15 @@ from clusterspec.health.logs import selection
 from clusterspec.health.logs.requests import ApiLogs, NoLogs
 from clusterspec.health.nodes._certificate_requests import get_requesting_node
 from clusterspec.health.pods.restarts import START_ERROR_REASONS
+from clusterspec.health.references.index import ReferenceIndex
+from clusterspec.health.secrets.unread import list_backup_secrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import Scrubber
+from clusterspec.health.snapshots.secret_requests import SecretResponse, fetch_secrets, list_pod_secrets
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.fields import name_of
-from clusterspec.kube.objects import ALL_NAMESPACES
+from clusterspec.kube.objects import ALL_NAMESPACES, ref_of
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.api_discovery import discover_listable_kinds, get_with_media_type
 from clusterspec.probes.cluster.kubeapi import Api
@@ -25,11 +28,16 @@ from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
-SecretDetail = Literal["none", "names", "keys"]
-"""How much of each Secret to read.
+SecretDetail = Literal["none", "names", "referenced", "keys"]
+"""How much to read from Secrets. Of a whole Secret, the keys are kept and the values are discarded.
 
-"names" fetches only the names. "keys" fetches whole Secrets, keeps the keys and discards the values.
+"names" fetches only the names, and "keys" all Secrets. "referenced" fetches the names, and the Secrets that objects
+refer to or whose values a quoted log may contain. "none" and "names" must be the user's own choice, because verdicts
+then do without the keys.
 """
+DECLINED: tuple[SecretDetail, ...] = ("none", "names")
+_MAX_SINGLE_REQUESTS = 100
+"""With more Secrets to read than this, one list is faster."""
 
 _TABLE_MEDIA_TYPE = "application/json;as=Table;g=meta.k8s.io;v=v1"
 _IGNORED_KINDS = frozenset(
@@ -75,7 +83,8 @@ def capture_snapshot(
     """Read the cluster-scoped objects and the objects of a namespace ("" for all namespaces).
 
     A kind that the user may not list is unknown in the snapshot. Access to Secrets and logs is optional and is not
-    recorded as a required permission. `before_scrubbing` receives the unredacted objects and must not keep values.
+    recorded as a required permission. `before_scrubbing` receives the unredacted objects, in several calls, and
+    must not keep values.
 
     Raises:
         CannotObserve: the API server does not respond, or the pods cannot be listed.
@@ -126,16 +135,92 @@ def _read_snapshot(
     scrubber.objects([*items, *optional_items])
     items += filter(get_requesting_node, optional_items)
     objects_only = Snapshot(items, now, complete)
-    source = ApiLogs(unrecorded_api, objects_only)
+    reader = _SecretReader(unrecorded_api, objects_only, namespace, scrubber, before_scrubbing)
+    if secrets not in DECLINED:
+        reader.read([*objects_only.derived(ReferenceIndex).to, *list_backup_secrets(objects_only)])
+    source = ApiLogs(unrecorded_api, objects_only, raw=True)
     excerpts, unread_logs = log_excerpts.collect_excerpts(objects_only, source if logs else NoLogs())
-    return Snapshot(
-        items,
+    if secrets not in DECLINED:
+        # The pods of finished Jobs and of earlier revisions may use Secrets that nothing refers to any more.
+        pods = [objects_only.get(log.pod) for log in excerpts]
+        pods += filter(_has_termination_message, objects_only.all("Pod"))
+        reader.read(secret for pod in pods for secret in list_pod_secrets(pod))
+    if reader.absent:
+        items = [item for item in items if item["kind"] != "Secret" or ref_of(item) not in reader.absent]
+    snapshot = Snapshot(
+        (*items, *reader.unlisted),
         now,
         complete,
         namespace=namespace,
         unread=unread,
         logs=scrubber.finish(excerpts),
         unread_logs=source.reclassify_failures(unread_logs),
+    )
+    snapshot.absent, snapshot.secret_errors = frozenset(reader.absent), reader.errors
+    snapshot.secrets_declined = secrets in DECLINED
+    return snapshot
+
+
+class _SecretReader:
+    """Completes the Secrets of a snapshot whose other objects are already scrubbed.
+
+    A Secret that was listed by name is updated in place. The others are collected in `unlisted`.
+    """
+
+    def __init__(
+        self,
+        api: Api,
+        snapshot: Snapshot,
+        namespace: str,
+        scrubber: Scrubber,
+        before_scrubbing: Callable[[Sequence[JsonObject]], None] | None,
+    ) -> None:
+        self._api, self._snapshot, self._namespace = api, snapshot, namespace
+        self._scrubber, self._before_scrubbing = scrubber, before_scrubbing
+        self._requested: set[Ref] = set()
+        self.unlisted: list[JsonObject] = []
+        self.absent: set[Ref] = set()
+        self.errors: dict[Ref, str] = {}
+
+    def read(self, refs: Iterable[Ref]) -> None:
+        """Read the unread Secrets among these objects."""
+        wanted = {
+            ref
+            for ref in refs
+            if ref.kind == "Secret" and ref not in self._requested and self._snapshot.is_unread_secret(ref)
+        }
+        self._requested |= wanted
+        responses = self._fetch(wanted)
+        found = {ref: response for ref, response in responses.items() if isinstance(response, dict)}
+        self.absent.update(ref for ref, response in responses.items() if response is None)
+        self.errors |= {
+            ref: error.because for ref, error in responses.items() if isinstance(error, CannotObserve)
+        }
+        if self._before_scrubbing and found:
+            self._before_scrubbing([*found.values()])
+        self._scrubber.add_secrets(found.values())
+        for ref, secret in found.items():
+            if listed := self._snapshot.get(ref):
+                listed.update(secret)
+            else:
+                self.unlisted.append(secret)
+
+    def _fetch(self, wanted: set[Ref]) -> dict[Ref, SecretResponse]:
+        responses: dict[Ref, SecretResponse] = {}
+        if len(wanted) > _MAX_SINGLE_REQUESTS and "Secret" in self._snapshot.complete:
+            scope = f"/namespaces/{self._namespace}" if self._namespace else ""
+            with suppress(CannotObserve):
+                listed = _list_secrets(self._api, f"/api/v1{scope}/secrets")
+                secrets = ({**secret, "kind": "Secret", "apiVersion": "v1"} for secret in listed)
+                responses = {ref: secret for secret in secrets if (ref := ref_of(secret)) in wanted}
+        return responses | fetch_secrets(self._api, sorted(wanted - responses.keys()))
+
+
+def _has_termination_message(pod: JsonObject) -> bool:
+    return any(
+        get_mapping(container, state, "terminated").get("message")
+        for container in list_container_statuses(pod)
+        for state in ("state", "lastState")
     )
 
 

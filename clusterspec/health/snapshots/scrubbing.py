@@ -6,13 +6,14 @@ the cluster's Secrets, and token-like words from any setting are redacted.
 """
 
 import base64
+import json
 import re
 from collections.abc import Collection, Iterable, Iterator
 from dataclasses import replace
 from datetime import UTC, datetime
 from enum import Enum, auto
 from typing import Any, cast
-from urllib.parse import parse_qsl
+from urllib.parse import parse_qsl, quote, quote_plus, unquote
 
 from clusterspec.health.backups import tools as backup_tools
 from clusterspec.health.certificates.x509 import parse_public_fields
@@ -38,7 +39,9 @@ from clusterspec.health.workloads import _history
 from clusterspec.jsonobjects import JsonObject, get_mapping, mapping_or_empty
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.probes.capacity import counts
-from clusterspec.redaction.names import may_be_secret
+from clusterspec.redaction import connections
+from clusterspec.redaction._fields import list_secret_values
+from clusterspec.redaction.names import is_credential, may_be_secret
 from clusterspec.redaction.redactor import MIN_DISTINCTIVE_LENGTH
 
 REDACTED = free_text.REDACTED
@@ -46,7 +49,6 @@ _BUILT_IN_API_VERSION = re.compile(r"(?:(?:apps|batch|policy|autoscaling|[a-z.]+
 _NON_SECRET_NAME = re.compile(
     r"(?i)(?:^|[-_.])(?:user(?:name)?|host(?:name)?|port|(?:db)?name|database|namespace|type)$"
 )
-_PASSWORD_IN_URL = re.compile(r"://[^\s:/@]*:(\S+)@")
 _HARMLESS = re.compile(r"(?i)\d{0,5}|true|false|\[redacted\](?: //[a-z0-9.:-]+| :\d+)*")
 _OPTION = re.compile(r"--[a-z][a-z.-]{0,60}(?:=|$)|--[a-z]+(?:\.[a-z][a-zA-Z]{0,40}){1,6}(?:=|$)|-[a-zA-Z]$")
 _OBJECT_NAME = re.compile(r"(?:[a-z0-9-]+/)?[a-z0-9.-]+")
@@ -163,22 +165,42 @@ class Scrubber:
             workload["metadata"][_history.ROLLOUT_FIELD] = rollout
             self._message_fields += ((rollout["changes"], index) for index in range(len(rollout["changes"])))
 
+    def add_secrets(self, secrets: Collection[JsonObject]) -> None:
+        """Scrub Secrets that were read after the call of `objects`."""
+        for secret in secrets:
+            self._names.add(secret["metadata"]["name"])
+            self._scrub_object(secret)
+
+    def redact_lines(self, log: str) -> str:
+        """Redact only the lines of a long log that contain a known secret. An alternative to `finish`."""
+        secrets = self._select_secrets(log)
+        if not secrets:
+            return log
+        masker = SecretMasker(secrets, {*self._names, *self._public_names}, self._kept_values.values())
+        forms = [
+            part for value in secrets for form in _list_forms(value) for part in form.splitlines() if part
+        ]
+        return "\n".join(
+            masker.text(line) if any(map(line.__contains__, forms)) else line for line in log.split("\n")
+        )
+
+    def _select_secrets(self, text: str) -> dict[str, str]:
+        """Return the secrets that occur in a text. Computing all encodings of thousands would take seconds."""
+        for token in tokens.find_leaked_tokens(text, self._settings, (*self._names, *self._public_names)):
+            self._secret_names_by_value.setdefault(token, "a setting")
+        return {
+            value: name
+            for value, name in self._secret_names_by_value.items()
+            if value not in self._names and any(map(text.__contains__, _list_forms(value)))
+        }
+
     def finish(self, logs: Iterable[Log] = ()) -> tuple[Log, ...]:
         """Redact the messages in the objects; return the redacted logs."""
         logs = tuple(logs)
         log_text = "\n".join(f"{log.text}\n{log.errors}" for log in logs)
         self._drop_unconfirmed_hosts(log_text)
         full_text = "\n".join({*(parent[key] for parent, key in self._message_fields), log_text})
-        for token in tokens.find_leaked_tokens(
-            full_text, self._settings, (*self._names, *self._public_names)
-        ):
-            self._secret_names_by_value.setdefault(token, "a setting")
-        # Mask only values that occur: computing all encodings of thousands of values would take seconds.
-        secrets = {
-            value: name
-            for value, name in self._secret_names_by_value.items()
-            if value not in self._names and (value in full_text or _encode_base64_prefix(value) in full_text)
-        }
+        secrets = self._select_secrets(full_text)
         masker = SecretMasker(secrets, {*self._names, *self._public_names}, self._kept_values.values())
         queries = sorted((query for query in self._queries if query in full_text), key=len, reverse=True)
 
@@ -271,11 +293,21 @@ class Scrubber:
 
     def _remember_secret(self, name: str, value: str, *, secret: bool) -> None:
         """Collect the parts of a value that `finish` must mask. `secret` means that the value is from a Secret."""
+        start = value[:_LONGEST_VALUE]
+        # A program may log the password of a connection string or of a file alone.
+        parts = (*connections.list_passwords(start), *(list_secret_values(start) if secret else ()))
         self._secret_names_by_value.update(
-            dict.fromkeys(_PASSWORD_IN_URL.findall(value[:_LONGEST_VALUE]), name)
+            (form, name)
+            for part in parts
+            if len(part) >= _SHORTEST_PASSWORD
+            for form in (part, unquote(part))
         )
         has_sensitive_name = may_be_secret(name) and "://" not in value and not _HARMLESS.fullmatch(value)
-        public = _NON_SECRET_NAME.search(name) or value.startswith((REDACTED, "/", "-----BEGIN CERT", "$("))
+        # A generated password in base64 may begin with a slash.
+        is_path = value.startswith("/") and not (secret and is_credential(name))
+        public = (
+            is_path or _NON_SECRET_NAME.search(name) or value.startswith((REDACTED, "-----BEGIN CERT", "$("))
+        )
         min_length = _SHORTEST_PASSWORD if has_sensitive_name else MIN_DISTINCTIVE_LENGTH
         if (secret or has_sensitive_name) and not public and min_length <= len(value) <= _LONGEST_VALUE:
             self._secret_names_by_value[value.strip()] = name
@@ -494,6 +526,15 @@ def _decode_base64(value: str) -> str:
         return base64.b64decode(value, validate=True).decode(errors="replace")
     except ValueError:
         return value
+
+
+def _list_forms(value: str) -> set[str]:
+    """Return a value as programs usually log it: plain, in base64, in a URL and in JSON."""
+    forms = {value, _encode_base64_prefix(value)}
+    if not value.isalnum() and "\n" not in value:
+        encoded = value.encode(errors="replace")
+        forms |= {quote(encoded, safe=""), quote_plus(encoded), json.dumps(value)[1:-1]}
+    return forms
 
 
 def _encode_base64_prefix(value: str) -> str:

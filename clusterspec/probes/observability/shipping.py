@@ -15,12 +15,15 @@ from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._pods import is_pod_ready
+from clusterspec.probes import sent
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import retention
 from clusterspec.probes.observability.logs import Line, Question, Store, VictoriaLogs
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.text import take_start
+from clusterspec.probes.recovery.templates import list_secret_names
+from clusterspec.redaction.names import is_secret
+from clusterspec.text import decode_base64, take_start
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -258,6 +261,8 @@ class Pipeline:
             return Finding.of(LINES_REFUSED, server.object, message)
         log = "\n".join(container_logs(self.api, pod, "sinceSeconds=180&tailLines=200")) if pod else ""
         error_lines = [take_start(line, 300) for line in log.splitlines() if _ERROR_PATTERN.search(line)]
+        if pod and error_lines:
+            _announce_secrets(self.api.unrecorded(), pod)
         rate_limit_lines = [line for line in error_lines if _RATE_LIMIT_PATTERN.search(line)]
         if evidence := rate_limit_lines or self._read_rate_limit_counters(pod):
             return Finding.of(RATE_LIMITED, self._object, message, evidence[-1])
@@ -300,6 +305,17 @@ class Pipeline:
             if any(owner["name"] == name for owner in get_list(pod, "metadata", "ownerReferences"))
         ]
         return max(collectors, key=is_pod_ready, default=None)
+
+
+def _announce_secrets(api: Api, pod: JsonObject) -> None:
+    """Have the run redact the secrets that a pod reads, as far as the user may read them."""
+    namespace = get_mapping(pod, "metadata")["namespace"]
+    for name in list_secret_names(get_mapping(pod, "spec"), optional=True):
+        with contextlib.suppress(CannotObserve):
+            secret = api.get(f"the Secret {name}", f"/api/v1/namespaces/{namespace}/secrets/{name}")
+            for key, value in get_mapping(secret or {}, "data").items():
+                if is_secret(key):
+                    sent.announce_secret(f"{key} of Secret {namespace}/{name}", decode_base64(value))
 
 
 def list_running_pods(api: Api) -> list[JsonObject]:

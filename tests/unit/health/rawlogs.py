@@ -52,7 +52,7 @@ class Answering:
 def with_answers(site, api):
     """The snapshot of a site whose logs come from this API."""
     objects = health.snapshot_from_objects(site.items, taken=datetime.now(UTC))
-    source = ApiLogs(api, objects)
+    source = ApiLogs(api, objects, raw=True)
     logs, unread = excerpts.collect_excerpts(objects, source)
     snapshot = health.snapshot_from_objects(site.items, logs, objects.taken)
     snapshot.unread_logs = tuple(source.reclassify_failures(unread))

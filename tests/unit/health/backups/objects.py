@@ -137,6 +137,7 @@ def velero(site, **template):
 
 
 def velero_run(site, age, phase="Completed", spec=None, **status):
+    site.add("Secret", "velero-repo-credentials", metadata={"namespace": "velero"}, data={})
     status = {"phase": phase, "startTimestamp": ago(age), **status}
     if phase != "InProgress":
         status["completionTimestamp"] = ago(age - 300)

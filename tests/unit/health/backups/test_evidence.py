@@ -11,6 +11,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health.backups import memory, table
 from clusterspec.health.nodes import failure_domains
 from clusterspec.health.snapshot import Log
+from clusterspec.probes.recovery.templates import list_secret_names
 from tests.apiserver.site import Site, ago
 from tests.unit.health.backups import objects
 from tests.unit.health.backups.objects import DAY, HOUR, of_tool, taken
@@ -85,7 +86,9 @@ def test_samples_that_once_passed_wrongly_get_the_right_state_and_fail_the_requi
     capsys, name, status, expected, words
 ):
     file = REPORTED / f"{name}.yaml"
-    assert {row.name: row.state for row in table.build_rows(health.load(file))} == expected
+    snapshot = health.load(file)
+    snapshot.secrets_declined = True  # the samples have no Secrets
+    assert {row.name: row.state for row in table.build_rows(snapshot)} == expected
     assert cli.main(["backups", "--snapshot", str(file)]) == status
     assert words in " ".join(capsys.readouterr().out.split())
     assert cli.main(["backups", "--snapshot", str(file), "--accepted", str(REPORTED / "promise.toml")]) == 1
@@ -327,6 +330,10 @@ def test_backup_cron_jobs_of_the_platform_declare_their_sources(file, claims):
     (cron_job,) = (document for document in documents if document["kind"] == "CronJob")
     site, name = Site(cron_job["metadata"]["namespace"]), cron_job["metadata"]["name"]
     site.items.append(cron_job)
+    for secret in list_secret_names(
+        cron_job["spec"]["jobTemplate"]["spec"]["template"]["spec"], optional=False
+    ):
+        site.add("Secret", secret, metadata={"uid": secret})
     pod = copy.deepcopy(cron_job["spec"]["jobTemplate"]["spec"]["template"])
     objects.job(site, f"{name}-1", HOUR, pod, **site.owned("CronJob", name))
     for claim in claims:

@@ -326,9 +326,12 @@ def test_a_plugin_backup_is_read_from_its_runs_and_needs_its_object_store(site):
     objects.postgres_run(site, HOUR)
     assert problems(site) == ["Cluster shop/db: BackupDestinationMissing"]
     of_tool(site, "barman", "ObjectStore", "nas", {"configuration": STORE["barmanObjectStore"]})
-    assert (row(site, "db").state, problems(site)) == ("backed up", [])
+    assert (row(site, "db").state, problems(site)) == ("unknown", []), "its credential was not read"
     site.add("Secret", "other", data={})
     assert problems(site) == ["ObjectStore shop/nas: BackupDestinationMissing"]
+    for credential in STORE["barmanObjectStore"]["s3Credentials"].values():
+        site.add("Secret", credential["name"], data={credential["key"]: ""})
+    assert (row(site, "db").state, problems(site)) == ("backed up", [])
 
 
 def test_a_scheduled_backup_of_a_database_without_a_destination_is_a_problem(site):

@@ -103,7 +103,7 @@ def test_ordinary_paths_are_not_redacted(text):
             "cannot pull example.org/orchard2024-web:1",
         ),
         ("password", "password authentication failed", "password authentication failed"),
-        ("password", "with password=password", "with password=[redacted]"),
+        ("password", "with password=password", "with password=[redacted: credential]"),
     ],
 )
 def test_the_position_of_a_redaction_does_not_reveal_the_password(password, text, shown):
