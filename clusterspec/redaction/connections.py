@@ -9,16 +9,18 @@ _WITH_AT_SIGN = tuple(
     re.compile(pattern)
     for pattern in (
         # postgres://app:PASSWORD@db, redis://:PASSWORD@cache. People forget to encode "@", "/" and "#" in a password.
-        rf"://[^\s:/\[\"']{{0,80}}+:(?!\d+[/?#,;]|\d+[\"'])(?P<password>(?:(?!://)[^\s\"]){{1,200}})@{_NOT_DIGEST}",
+        rf":\\?/\\?/[^\s:/\[\"']{{0,80}}+:(?!\d+[/?#,;]|\d+[\"'])(?P<password>(?:(?!://)[^\s\"]){{1,200}})@{_NOT_DIGEST}",
+        # A token in place of the user, as in a Sentry DSN: https://TOKEN@host
+        r"https?://(?=[A-Za-z_]*+\d)(?P<password>\w{20,200}+)@",
         # Go's MySQL driver: app:PASSWORD@tcp(db:3306)/name, app:PASSWORD@/name
         rf"{_USER}:(?!//)(?P<password>\S{{1,200}}?)@(?:(?:tcp[46]?|unix|cloudsql[\w-]*)?\(|(?:tcp)?/(?!/))",
         # app:PASSWORD@db:5432/name. The port or path distinguishes it from an email address and an scp target.
         (
-            rf"(?!(?i:mailto|sips?|ssh|from|to|user|host|remote):){_USER}:(?!//)(?P<password>[^\s/\"']{{1,200}})"
+            rf"(?!(?i:mailto|sips?|ssh|from|to|user|host|remote|error|warn|info):){_USER}:(?!//)(?P<password>[^\s/\"']{{1,200}})"
             rf"@{_NOT_DIGEST}[a-zA-Z\d][\w.-]*+(?::\d{{2,5}}(?![\w.-])|/\w)"
         ),
         # jdbc:oracle:thin:app/PASSWORD@db:1521/name
-        r"oracle:(?:thin|oci8?):[\w$#]{1,80}/(?P<password>\S{1,200})@",
+        r"(?:oracle:(?:thin|oci8?):|sqlplus )[\w$#]{1,80}/(?P<password>\S{1,200})@",
     )
 )
 _SETTING = re.compile(

@@ -3,6 +3,7 @@
 Without a Secret's keys and write times, a renamed key and a replaced backup password look like a healthy cluster.
 """
 
+import re
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
@@ -40,9 +41,11 @@ class UnreadSecrets:
     @property
     def summary(self) -> str:
         """The first Secret and the cause: "Secret shop/db (and 2 more) could not be read: forbidden (403)"."""
-        more = f" (and {len(self.secrets) - 1} more)" if len(self.secrets) > 1 else ""
-        outcome = f"could not be read: {self.why.partition('): ')[0]}{')' * ('): ' in self.why)}"
-        return f"{self.secrets[0]}{more} {outcome if self.why else 'is not in the snapshot with its keys'}"
+        first, *others = self.secrets
+        more = f" (and {len(others)} more)" if others else ""
+        # After its status, the API server's message only repeats the request.
+        outcome = f"could not be read: {re.sub(r'(?s)(?<=\d\)): .*', '', self.why)}"
+        return f"{first}{more} {outcome if self.why else 'is not in the snapshot with its keys'}"
 
     def describe(self, option: str = OPTION) -> str:
         """Return the summary and what resolves it. `option` is the one that limits what is read from Secrets."""

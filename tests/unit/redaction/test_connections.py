@@ -6,6 +6,8 @@ from clusterspec.redaction import shapes
 
 STRINGS = [
     "postgres://app:{}@db:5432/shop?sslmode=disable",
+    r"postgres:\/\/app:{}@db\/shop",
+    "sqlplus app/{}@db:1521/shop",
     "redis://:{}@cache:6379/0",
     "mongodb+srv://app:{}@a.example.org,b.example.org/shop",
     "smtps://me@example.org:{}@mail.example.org",
@@ -38,6 +40,7 @@ def test_only_the_password_is_redacted(template, password):
     ("template", "password"),
     [
         ("postgres://app:{}@db/shop", "ab/cd#ef"),
+        ("https://{}@sentry.example.org/4", "0123456789abcdef" * 2),
         ("Server=db;Password={};Encrypt=True", "plum and pear"),
         ("UID=app;PWD={{{}}};Server=db", "a;b=c"),
         ("host=db password='{}'", r"it\'s plum"),
@@ -54,6 +57,7 @@ def test_a_password_may_contain_separators(template, password):
         f"docker://nginx:1.27@sha256:{'12' * 32}",
         f"registry.example.org:5000/shop/web:v2@sha256:{'ab' * 32}",
         "mailto:alice@example.org and From:bob@example.org, owner:carol@example.org",
+        "error:alice@db:5432 refused",
         "dial tcp db.shop.svc:5432: connection refused",
         "scp backup.tar alice@nas.example.org:/srv/backups git@example.org:team/notes.git",
         "sftp:alice@nas.example.org:/srv/restic ssh://git@example.org:22/team/notes",
