@@ -1,7 +1,7 @@
 """The one definition of a secret's name.
 
 A name is a key, an environment variable, an option, a query parameter, a header or a form label, in any spelling:
-`apiKey`, `API_KEY`, `--api-key`, `X-Api-Key` and "API key" are the same name. Choose a test by the cost of a mistake.
+`apiKey`, API_KEY, `--api-key`, `X-Api-Key` and "API key" are the same name. Choose a test by the cost of a mistake.
 Each accepts every name that the next one accepts:
 
 * `may_be_secret`: the value is hidden in this one place, so a mistake costs little. It accepts `token_name`.

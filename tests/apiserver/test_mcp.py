@@ -174,12 +174,11 @@ def test_verify_tool_reports_unexercised_objects_and_skipped_checks(session):
     assert (
         evidence(session, "verify", "red")["coverage"]["summary"] == "1 of 1 changed object was not exercised"
     )
-    secrets, scenarios = session.results["verify"].structured_content["blind_spots"]
-    assert "--secrets keys" in secrets
+    (scenarios,) = session.results["verify"].structured_content["blind_spots"]
     assert "never run through MCP" in scenarios
 
 
-def test_the_operator_can_allow_reading_the_keys_of_secrets(session, apiserver):
+def test_the_keys_of_secrets_are_read_unless_the_operator_declines(session, apiserver):
     apiserver.kubectl(
         "-n", "shop", "create", "secret", "generic", "login", "--from-literal=pass=not-for-agents"
     )
@@ -188,14 +187,17 @@ def test_the_operator_can_allow_reading_the_keys_of_secrets(session, apiserver):
     rename = '[{"op": "move", "from": "/data/pass", "path": "/data/password"}]'
     apiserver.kubectl("-n", "shop", "patch", "secret/login", "--type=json", "-p", rename)
 
-    async def call_check():
-        async with client(session.folder, "--secrets=keys", f"--kubeconfig={apiserver.kubeconfig}") as agent:
+    async def call_check(*options):
+        async with client(session.folder, *options, f"--kubeconfig={apiserver.kubeconfig}") as agent:
             return (await agent.call_tool("check")).structured_content
 
     result = anyio.run(call_check)
     assert "Secret shop/login" in json.dumps(result["evidence"]["problems"])
     assert "--secrets" not in " ".join(result["blind_spots"])
     assert "not-for-agents" not in json.dumps(result)
+    declined = anyio.run(call_check, "--secrets=names")
+    assert "Secret shop/login" not in json.dumps(declined["evidence"]["problems"])
+    assert "keys of Secrets were not read" in " ".join(declined["blind_spots"])
 
 
 def test_backups_next_node_and_explain_tools_return_results(session):
