@@ -25,7 +25,7 @@ OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
 COMMAND_TESTS := \
 	tests/apiserver/test_one_engine.py::test_a_check_lists_each_kind_once \
 	tests/apiserver/test_one_engine.py::test_run_reports_the_same_findings \
-	tests/apiserver/test_verify.py::test_a_harmless_command_is_green_and_its_arguments_are_not_recorded \
+	tests/apiserver/test_verify.py::test_an_unused_change_is_unknown_until_accepted_and_its_arguments_are_not_recorded \
 	tests/apiserver/test_verify.py::test_new_problem_stays_red_until_a_change_fixes_it
 # Workers take whole files in this order, the longest first.
 INTEGRATION_TESTS := tests/apiserver tests/corpus tests/collection tests/architecture tests/repository tests/integration

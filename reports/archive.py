@@ -35,8 +35,11 @@ def prune_runs(
     runs, and for ``regressions`` runs that show a regression (by default, all).
     """
     runs_per_target = history.query_index(out, lambda index: [index.runs(*key) for key in index.places()])
-    for runs in runs_per_target:
+    for all_runs in runs_per_target:
+        # Commands that could not start must not displace the last evidence and baseline.
+        runs = [run for run in all_runs if run.verdicts]
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence, regressions)
+        to_delete += [run.id for run in all_runs if not run.verdicts][evidence:]
         recent = {run.id for run in runs[:RUNS_WITH_FINGERPRINTS]}
         for run_id in to_delete:
             shutil.rmtree(out / "runs" / run_id, ignore_errors=True)

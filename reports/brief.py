@@ -45,8 +45,7 @@ def build_document(run_digest: Digest) -> dict[str, Any]:
 def _encode_entry(entry: DigestEntry) -> dict[str, Any]:
     cause = entry.cause
     observations = entry.observations if cause.suspect else entry.observations[:_MAX_LIST_ITEMS]
-    merged = entry.root.merged if entry.root else ()
-    similar = [other.object for other in merged if other.reason == cause.reason]
+    similar = list(entry.similar)
     fields = {
         "observed": [shorten_message(observation) for observation in observations],
         "down": list(cause.affects[:_MAX_LIST_ITEMS]),

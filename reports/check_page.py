@@ -5,7 +5,6 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 
 from clusterspec.reports import backups, folding, pages
-from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.digest import Digest, build_digest
 from clusterspec.reports.model import Application, Run
 from clusterspec.reports.run_evaluation import RunEvaluation
@@ -35,14 +34,13 @@ class _Namespace:
     open: bool
 
 
-def render(run: Run, judged: RunEvaluation, *, change: ChangeReport | None = None) -> str:
+def render(run: Run, judged: RunEvaluation) -> str:
     """Return the HTML page for a run and its evaluation (``judged``)."""
-    run_digest = change.digest if change else build_digest(run, judged)
+    run_digest = build_digest(run, judged)
     return pages.load_template("check.html").render(
         run=run,
         judged=judged,
         digest=run_digest,
-        change=change,
         down=[*dict.fromkeys(host for entry in run_digest.problems for host in entry.cause.affects)],
         anchors=_build_anchors(run_digest),
         looks=defaultdict(lambda: "unsupported", _VERDICT_STYLES),

@@ -14,14 +14,21 @@ from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import _same_fault, _selection, _throwaway, pins
 from clusterspec.reports._working_hosts import LOGIN_FAILURES
 from clusterspec.reports.findings import get_finding_key
-from clusterspec.reports.model import CHECK, Cause, NotJudged, Run, Verdict
+from clusterspec.reports.model import CHECK, Cause, Conclusion, Entry, NotJudged, Run, Verdict
 from clusterspec.reports.roots import (
     RootCause,
     find_unrelated_problems,
     group_by_root_cause,
     list_run_reasons,
 )
-from clusterspec.reports.run_evaluation import NOTHING_PASSED, PROFILES, TIERS, RunEvaluation, ScenarioResult
+from clusterspec.reports.run_evaluation import (
+    NOTHING_PASSED,
+    PROFILES,
+    TIERS,
+    RunEvaluation,
+    ScenarioResult,
+    evaluate_run,
+)
 
 _NOUNS_SHOWN = 12
 # Find out why it is not renewed: `kubectl -n shop describe certificate/web`
@@ -58,6 +65,7 @@ class DigestEntry:
         scenarios: The ids of the affected scenarios.
         root: The group of failed scenarios that share this root cause, or None for a warning.
         is_new: True if this finding is new since the previous run while other findings of that run persist.
+        stored: The entry of a saved conclusion, which has what `root` would provide.
 
     """
 
@@ -65,6 +73,34 @@ class DigestEntry:
     scenarios: tuple[str, ...]
     root: RootCause | None = None
     is_new: bool = False
+    stored: Entry | None = field(default=None, kw_only=True)
+
+    @classmethod
+    def load(cls, entry: Entry) -> DigestEntry:
+        """Return the entry that `store` has saved."""
+        return cls(entry.cause, entry.scenarios, is_new=entry.is_new, stored=entry)
+
+    def store(self) -> Entry:
+        """Return what the reports need of this entry."""
+        return Entry(self.cause, self.scenarios, self.is_new, self.subject, self.observations, self.similar)
+
+    @property
+    def subject(self) -> str:
+        """The broken object, or else the failed scenario or the number of them."""
+        if self.stored:
+            return self.stored.subject
+        if self.cause.object or not self.scenarios:
+            return self.cause.object or "Cause unknown"
+        if self.root and len(self.scenarios) == 1:
+            return self.root.results[0].scenario.name
+        return text.pluralize(len(self.scenarios), "scenario")
+
+    @property
+    def similar(self) -> tuple[str, ...]:
+        """The other objects that fail for the same reason."""
+        merged = self.root.merged if self.root else ()
+        others = tuple(other.object for other in merged if other.reason == self.cause.reason)
+        return self.stored.similar if self.stored else others
 
     @property
     def reason(self) -> str:
@@ -80,7 +116,8 @@ class DigestEntry:
     @property
     def observations(self) -> tuple[str, ...]:
         """The observations of the failed steps, shown before the cause."""
-        return self.root.observations if self.root else ()
+        source = self.root or self.stored
+        return source.observations if source else ()
 
     @property
     def step(self) -> NextStep:
@@ -118,7 +155,7 @@ class Digest:
 
     Attributes:
         place: the cluster, with its version and the namespace that was checked.
-        colour: "green", "red", or "unknown" if the run is not green and no scenario has the verdict "fail".
+        colour: the verdict: "green", "red" or "unknown".
         problems: the causes of failed scenarios.
         unobserved: why scenarios are unknown, or were not run.
         flaws: why the run as a whole is not green.
@@ -132,6 +169,8 @@ class Digest:
         to_pin: advice to update the expected results (the pins file), or "" if they match the scenarios.
         unproved: the counts of selected scenarios that are neither green nor red, such as "2 unsupported".
         left_out: the note, also in ``notes``, about the scenarios outside the selection.
+        title: the headline of a conclusion.
+        older: the problems that a verified change did not cause.
 
     """
 
@@ -151,6 +190,8 @@ class Digest:
     # Keyword-only, so that the fields of subclasses keep their positions.
     unproved: str = field(default="", kw_only=True)
     left_out: str = field(default="", kw_only=True)
+    title: str = field(default="", kw_only=True)
+    older: tuple[DigestEntry, ...] = field(default=(), kw_only=True)
 
     @property
     def not_judged(self) -> tuple[NotJudged, ...]:
@@ -160,6 +201,8 @@ class Digest:
     @property
     def headline(self) -> str:
         """The one-line result, such as "2 problems, 1 warning"."""
+        if self.title:
+            return self.title
         undecided = sum(len(entry.scenarios) for entry in self.unobserved)
         parts: list[str] = []
         if self.problems:
@@ -177,6 +220,8 @@ class Digest:
 
 def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> Digest:
     """Build the digest of an evaluated run. For ``by_fault``, see `group_by_root_cause`."""
+    if run.conclusion:
+        return _load_conclusion(run, run.conclusion)
     root_causes = group_by_root_cause(run, judged, by_fault=by_fault)
     comparison = judged.changes.findings
     new_keys = {get_finding_key(finding) for finding in comparison.new if comparison.still_there}
@@ -190,7 +235,7 @@ def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> D
     problems = [entry for entry in entries if _is_problem(entry)]
     return Digest(
         place=_describe_cluster(run),
-        colour=_choose_colour(run, judged),
+        colour=judged.colour,
         problems=tuple(sorted(problems, key=_rank_severity)),
         unobserved=tuple(entry for entry in entries if not _is_problem(entry)),
         flaws=tuple(
@@ -209,6 +254,30 @@ def build_digest(run: Run, judged: RunEvaluation, *, by_fault: bool = True) -> D
     )
 
 
+def build_digest_to_compare(run: Run) -> Digest:
+    """Build the digest of a run's own scenarios, with one entry for each finding, to compare it with a baseline."""
+    run = replace(run, conclusion=None)
+    return build_digest(run, evaluate_run(run), by_fault=False)
+
+
+def _load_conclusion(run: Run, conclusion: Conclusion) -> Digest:
+    return Digest(
+        place=conclusion.place or _describe_cluster(run),
+        colour=conclusion.verdict.colour,
+        problems=tuple(map(DigestEntry.load, conclusion.problems)),
+        unobserved=tuple(map(DigestEntry.load, conclusion.unobserved)),
+        flaws=conclusion.flaws,
+        warnings=tuple(map(DigestEntry.load, conclusion.warnings)),
+        gaps=conclusion.gaps,
+        unsupported=(),
+        accepted=(),
+        notes=conclusion.notes,
+        passes=conclusion.passes or conclusion.headline,
+        title=conclusion.headline,
+        older=tuple(map(DigestEntry.load, conclusion.older)),
+    )
+
+
 def _describe_scope(run: Run, judged: RunEvaluation) -> str:
     if run.kind == CHECK or not run.selection:
         return ""
@@ -221,13 +290,6 @@ def _describe_cluster(run: Run) -> str:
     version = run.versions.get("kubernetes")
     cluster = f"{run.cluster} ({version})" if version else run.cluster
     return f"{cluster}, namespace {run.namespace}" if run.namespace else cluster
-
-
-def _choose_colour(run: Run, judged: RunEvaluation) -> str:
-    if not judged.red:
-        return "green"
-    undecided = judged.counts[Verdict.UNKNOWN] or judged.counts[Verdict.NOT_RUN] or not run.finished
-    return "unknown" if (undecided or run.kind == CHECK) and not judged.counts[Verdict.FAIL] else "red"
 
 
 def _make_entry(root: RootCause) -> DigestEntry:

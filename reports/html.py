@@ -20,7 +20,6 @@ from clusterspec.reports import (
     trends,
     view,
 )
-from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import CHECK, HEALTH, Run, Verdict
 from clusterspec.reports.past import parse_summary
@@ -38,17 +37,19 @@ SHOWN_ORDER = (
 )
 
 
-def render(
-    run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor, *, change: ChangeReport | None = None
-) -> str:
+def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) -> str:
     """Render the report page. Evidence is read from ``folder`` and redacted again.
 
     In the template's variables, ``chapters`` are scenario categories, ``stories`` are the scenarios' histories,
     ``strip`` is a bar chart of recent verdicts, ``pinned`` counts the expected scenarios, ``data`` is the backup
     table, and ``mood`` selects the page's colour.
     """
-    if run.kind == CHECK and run.selection == HEALTH:
-        return check_page.render(run, judged, change=change)
+    if (
+        (run.kind == CHECK and run.selection == HEALTH)
+        or run.is_attempt
+        or (run.conclusion and not run.scenarios)
+    ):
+        return check_page.render(run, judged)
     runs = (*judged.changes.runs, parse_summary(results.build_document(run, judged)))
     histories = charts.build_scenario_histories(runs)
     categories = view.build_category_views(
@@ -58,16 +59,15 @@ def render(
     scenarios_by_id = {result.scenario.id: result.scenario for result in judged.results}
     roadmap_lines = roadmap.evaluate_lines(run, judged)
     failures = _failure_rows.build_rows(root_causes, folder)
-    if change:  # its problems replace the causes to which the rows would link
+    if run.conclusion:  # its problems replace the causes to which the rows would link
         failures = [replace(row, root_number=0) for row in failures]
-    digest = change.digest if change else build_digest(run, judged)
-    is_red = digest.colour != "green" if change else judged.red
+    digest = build_digest(run, judged)
     script = pages.load_scripts("place", "script")
     return pages.load_template("index.html").render(
         run=run,
         judged=judged,
-        roots=() if change else root_causes,
-        change=change,
+        roots=() if run.conclusion else root_causes,
+        change=run.conclusion,
         failures=failures,
         unfolded=_failure_rows.count_unfolded(failures),
         failing_features=_failure_rows.describe_failing_features(failures),
@@ -79,7 +79,7 @@ def render(
         roadmap_counts=roadmap.count_by_state(roadmap_lines),
         roadmap_bases=roadmap.count_holding(roadmap_lines),
         pinned=count_pinned(run),
-        mood="red" if is_red else "attention" if judged.planned_passing else "green",
+        mood="red" if judged.red else "attention" if judged.planned_passing else "green",
         chapters=categories,
         empty=view.list_empty_categories(categories),
         runs=runs[-charts.MAX_RUNS :],

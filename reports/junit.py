@@ -2,18 +2,20 @@
 
 JUnit has four outcomes for six verdicts: ``fail`` is a failure, ``unknown`` and ``not-run`` are errors, and
 ``planned`` and ``unsupported`` are skipped, with the reason. Each reason why the run as a whole fails becomes a
-test case of its own, so that no CI server shows an interrupted run as passed.
+test case of its own, so that no CI server shows an interrupted run as passed. So does each item of a conclusion; a
+failed scenario that the conclusion does not count is then skipped.
 """
 
 # junitparser annotates only some of its parameters.
 # pyright: basic
 
+from dataclasses import replace
 from pathlib import Path
 
 from junitparser import Error, Failure, JUnitXml, Properties, Property, Skipped, TestCase, TestSuite
 
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.model import Run, Scenario, Step, Verdict
+from clusterspec.reports.model import Conclusion, Item, Run, Scenario, Step, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
 from clusterspec.text import first_line, format_duration, sanitize_text
 
@@ -28,12 +30,20 @@ _OUTCOMES = {
 
 def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
     """Render a run and its evaluation (``judged``), with a test suite per feature and a test case per scenario."""
+    results = judged.results
+    if conclusion := run.conclusion:
+        items = conclusion.items
+        if judged.red and not any(item.verdict.red for item in items):
+            items += (Item("verdict", Verdict.UNKNOWN, conclusion.headline),)
+        names = {item.name for item in items}
+        results = [_apply_conclusion(one, conclusion) for one in results if one.scenario.id not in names]
+    else:
+        verdict = Verdict.FAIL if judged.verdict is Verdict.FAIL else Verdict.UNKNOWN
+        items = [Item(f"reason {number}", verdict, one) for number, one in enumerate(judged.run_reasons, 1)]
     suites: dict[tuple[str, str], list[TestCase]] = {}
-    for number, reason in enumerate(judged.run_reasons, start=1):
-        case = TestCase(f"reason {number}", "run", 0.0)
-        _add_outcome(case, Verdict.UNKNOWN, reason, reason)
-        suites.setdefault(("", "The run itself"), []).append(case)
-    for result in judged.results:
+    for item in items:
+        suites.setdefault(("", "The run itself"), []).append(_make_item_case(item))
+    for result in results:
         suites.setdefault((result.scenario.feature_file, result.scenario.feature), []).append(
             _make_test_case(result)
         )
@@ -45,6 +55,25 @@ def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) 
         document.append(suite)
     document.update_statistics()
     return f'<?xml version="1.0" encoding="utf-8"?>\n{document.tostring().decode()}\n'
+
+
+def _apply_conclusion(result: ScenarioResult, conclusion: Conclusion) -> ScenarioResult:
+    """Give a red scenario the verdict that it has in the conclusion."""
+    if not result.red:
+        return result
+    for entries, verdict in ((conclusion.problems, Verdict.FAIL), (conclusion.unobserved, Verdict.UNKNOWN)):
+        if any(result.scenario.id in entry.scenarios for entry in entries):
+            return replace(result, verdict=verdict)
+    return replace(result, known=True)
+
+
+def _make_item_case(item: Item) -> TestCase:
+    case = TestCase(sanitize_text(item.name), "run", 0.0)
+    if item.verdict in _OUTCOMES:
+        _add_outcome(case, item.verdict, item.evidence, f"{item.evidence}\n{item.next_step}".rstrip())
+    else:
+        case.system_out = sanitize_text(item.evidence)
+    return case
 
 
 def _make_test_case(result: ScenarioResult) -> TestCase:
@@ -61,7 +90,10 @@ def _make_test_case(result: ScenarioResult) -> TestCase:
     ):
         properties.add_property(Property(name, sanitize_text(value)))
     case.append(properties)
-    if result.verdict in _OUTCOMES:
+    if result.known:
+        reason = f"It does not count for the verdict: {result.reason}"
+        _add_outcome(case, Verdict.UNSUPPORTED, reason, _format_details(result))
+    elif result.verdict in _OUTCOMES:
         _add_outcome(case, result.verdict, result.reason, _format_details(result))
     case.system_out = sanitize_text("\n".join(map(_format_step, scenario.steps)))
     return case

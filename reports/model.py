@@ -55,8 +55,14 @@ class Verdict(Enum):
         """Whether this verdict fails the run."""
         return self in RED
 
+    @property
+    def colour(self) -> str:
+        """The word for a run with this verdict: "green", "red" or "unknown"."""
+        return {Verdict.PASS: "green", Verdict.FAIL: "red"}.get(self, "unknown")
+
 
 RED = frozenset({Verdict.UNKNOWN, Verdict.FAIL, Verdict.NOT_RUN})
+VERDICT_BY_COLOUR = {"green": Verdict.PASS, "red": Verdict.FAIL, "unknown": Verdict.UNKNOWN}
 
 
 @dataclass(frozen=True, slots=True)
@@ -498,6 +504,66 @@ class Roadmap:
 
 
 @dataclass(frozen=True, slots=True)
+class Item:
+    """One thing that a command was asked to test, such as a changed object, and the evidence that it got.
+
+    The verdict is ``not-run`` without evidence, and ``unsupported`` if the user has accepted that.
+    """
+
+    name: str
+    verdict: Verdict
+    evidence: str
+    next_step: str = ""
+
+
+@dataclass(frozen=True, slots=True)
+class Entry:
+    """A `reports.digest.DigestEntry` as it is stored."""
+
+    cause: Cause
+    scenarios: tuple[str, ...] = ()
+    is_new: bool = False
+    subject: str = ""
+    observations: tuple[str, ...] = ()
+    similar: tuple[str, ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class Conclusion:
+    """The verdict of a command that asks about a change, such as ``verify``, rather than whether scenarios pass.
+
+    It replaces the verdict of the run's scenarios everywhere. The run is saved with an empty conclusion, which is
+    unknown, until the command has its answer.
+
+    Attributes:
+        items: Everything that was asked for. They alone decide the verdict; the other fields explain it.
+        older: The problems that the change did not cause.
+        headline, place, problems, unobserved, flaws, warnings, gaps, notes, passes: As in `reports.digest.Digest`.
+
+    """
+
+    items: tuple[Item, ...] = ()
+    headline: str = "no verdict yet: the command is still running, or was killed"
+    place: str = ""
+    problems: tuple[Entry, ...] = ()
+    unobserved: tuple[Entry, ...] = ()
+    flaws: tuple[str, ...] = ()
+    warnings: tuple[Entry, ...] = ()
+    older: tuple[Entry, ...] = ()
+    gaps: tuple[NotJudged, ...] = ()
+    notes: tuple[str, ...] = ()
+    passes: str = ""
+
+    @property
+    def verdict(self) -> Verdict:
+        """``fail`` if an item has failed, ``pass`` if each has its evidence or is accepted, and else ``unknown``."""
+        verdicts = {item.verdict for item in self.items}
+        if Verdict.FAIL in verdicts:
+            return Verdict.FAIL
+        return Verdict.PASS if Verdict.PASS in verdicts and RED.isdisjoint(verdicts) else Verdict.UNKNOWN
+
+
+@dataclass(frozen=True, slots=True)
 class Run:
     """Everything that one run recorded.
 
@@ -565,3 +631,17 @@ class Run:
     """The ids in the pins that no scenario has any more."""
     nodes: tuple[str, ...] = ()
     """The names of all nodes, in a check that could list them."""
+    doubts: tuple[str, ...] = ()
+    """Why the scenarios' passes cannot be relied on, such as an injected fault that they did not detect."""
+    conclusion: Conclusion | None = None
+
+    @property
+    def is_attempt(self) -> bool:
+        """Whether the command has recorded no more than that it has begun (`reports.attempts`)."""
+        return not (self.scenarios or self.finished)
+
+    @property
+    def is_complete(self) -> bool:
+        """Whether the command has reached its end and has a verdict."""
+        is_pending = self.conclusion is not None and not self.conclusion.items
+        return bool(self.finished) and not (self.interrupted or is_pending)

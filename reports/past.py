@@ -67,7 +67,7 @@ def parse_summary(results: Mapping[str, Any]) -> PastRun:
         target=str(results["target"]),
         started=str(results["start"]),
         seconds=float(results["duration"]),
-        verdict=Verdict(results["verdict"]),
+        verdict=_get_worst_verdict(results),
         sentence=str(results["sentence"]),
         selection=str(results["selection"]),
         finished=bool(results["finished"]),
@@ -83,6 +83,13 @@ def parse_summary(results: Mapping[str, Any]) -> PastRun:
         objects={str(name): str(edit) for name, edit in results.get("objects", {}).items()},
         findings=extract_from_document(scenarios.values()),
     )
+
+
+def _get_worst_verdict(results: Mapping[str, Any]) -> Verdict:
+    """A change can pass while older problems persist. The history is that of the cluster, so they count here."""
+    verdict, counts = Verdict(results["verdict"]), results.get("counts", {})
+    red = (one for one in (Verdict.FAIL, Verdict.UNKNOWN, Verdict.NOT_RUN) if counts.get(one.value))
+    return next(red, verdict) if verdict is Verdict.PASS else verdict
 
 
 def _extract_causes(results: Mapping[str, Any], scenarios: Mapping[str, Mapping[str, Any]]) -> dict[str, str]:

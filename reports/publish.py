@@ -2,8 +2,9 @@
 
 import contextlib
 import html as escaping
+import json
 from collections.abc import Callable, Iterable
-from functools import partial
+from dataclasses import replace
 from pathlib import Path
 
 from clusterspec import text
@@ -19,7 +20,6 @@ from clusterspec.reports import (
     status,
     store,
 )
-from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.history import History, load_with_objects, query_index
 from clusterspec.reports.model import Run, Scenario
 from clusterspec.reports.past import PastRun
@@ -42,20 +42,24 @@ DOCUMENTS: dict[str, Renderer] = {
 }
 
 
+def save_run(out: Path, run: Run, redactor: Redactor) -> tuple[str, ...]:
+    """Write a run's record and its reports, and return the errors of the reports. Raises OSError and SecretFound.
+
+    The scenarios must have been redacted already.
+    """
+    header = codec.map_text(replace(run, scenarios=()), redactor.text, facts=redactor.data)
+    run, folder = replace(header, scenarios=run.scenarios), store.run_folder(out, run.id)
+    store.write(folder / store.RUN_FILE, json.dumps(codec.to_json(run), ensure_ascii=False), redactor, list)
+    return write_reports(out, folder, run, redactor)[0]
+
+
 def write_reports(
-    out: Path,
-    folder: Path,
-    run: Run,
-    redactor: Redactor,
-    *,
-    with_page: bool = True,
-    change: ChangeReport | None = None,
+    out: Path, folder: Path, run: Run, redactor: Redactor, *, with_page: bool = True
 ) -> tuple[tuple[str, ...], RunEvaluation]:
     """Write all report files of a run. For a run in progress, ``reports.live`` writes the page instead.
 
     Returns error messages for files that could not be written, and the run's evaluation. An older version of such a
     file is deleted so that it is not mistaken for this run's. The page is replaced with one that gives the reason.
-    The verdict on a ``change`` replaces the run's own on the page, and in ``brief`` of ``results.json``.
     """
     evaluation = evaluate_run(run, load_past_runs(out, run))
     _, *copies = destinations = list_destinations(out, folder)
@@ -63,11 +67,7 @@ def write_reports(
     if copies:
         with contextlib.suppress(OSError):
             (out / _OBSOLETE_FILE).unlink()
-    renderers = dict(DOCUMENTS)
-    if change:
-        renderers[PAGE] = partial(html.render, change=change)
-        renderers[store.RESULTS_FILE] = partial(results.render, change=change)
-    for name, render in renderers.items():
+    for name, render in DOCUMENTS.items():
         if name == PAGE and not with_page:
             continue
         try:
@@ -99,7 +99,7 @@ def load_past_runs(out: Path, run: Run) -> list[PastRun]:
 
     def list_earlier(index: History) -> list[PastRun]:
         runs = index.runs(run.cluster, run.target, before=run.id)
-        return [past_run for past_run in runs if past_run.is_comparable(run.selection)]
+        return [past_run for past_run in runs if past_run.verdicts and past_run.is_comparable(run.selection)]
 
     runs = query_index(out, list_earlier, before=run.id)
     last_passed_run = changes.find_last_passing_run(runs)

@@ -10,7 +10,6 @@ from typing import Any
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import brief, codec, findings, roadmap, roots
-from clusterspec.reports._change_report import ChangeReport
 from clusterspec.reports.digest import build_digest
 from clusterspec.reports.model import Run, Scenario, Verdict
 from clusterspec.reports.pins import count_pinned
@@ -22,14 +21,9 @@ VERSION = 1
 FORMAT = Format("file of results", VERSION)
 
 
-def render(
-    run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor, *, change: ChangeReport | None = None
-) -> str:
-    """Return the text of ``results.json``. The verdict on a ``change`` replaces the ``brief`` entry."""
-    document = build_document(run, judged)
-    if change:
-        document["brief"] = brief.build_document(change.digest)
-    return json.dumps(document, indent=1, ensure_ascii=False) + "\n"
+def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
+    """Return the text of ``results.json``."""
+    return json.dumps(build_document(run, judged), indent=1, ensure_ascii=False) + "\n"
 
 
 def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
@@ -45,7 +39,7 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
         "selection": run.selection,
         "start": run.started,
         "duration": codec.to_json(run.seconds),
-        "finished": bool(run.finished) and not run.interrupted,
+        "finished": run.is_complete,
         "verdict": judged.verdict.value,
         "red": judged.red,
         "sentence": judged.sentence,
@@ -54,6 +48,7 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
         "counts": {verdict.value: judged.counts[verdict] for verdict in Verdict},
         "expected": count_pinned(run),
         "brief": brief.build_document(build_digest(run, judged)),
+        **({"items": codec.to_json(run.conclusion.items)} if run.conclusion else {}),
         "phases": [
             {
                 "build": phase.build,

@@ -1,15 +1,16 @@
-"""Evaluates a run record and decides whether the run passes (green) or fails (red). All functions are pure.
+"""Derives the one verdict of a run from its record. Exit statuses and all reports use it. All functions are pure.
 
-A run is red if:
+If the run has a `Conclusion`, that decides. Otherwise the first match does:
 
-* a scenario failed, is unknown or was not run (a planned scenario counts only if the suite's own code failed);
-* a scenario was recorded as passed, but its steps were not;
-* a scenario was recorded twice (a retry must not hide a failure);
-* a pinned scenario is missing, unless the run was narrowed to less than its profile;
-* a scenario that is pinned to run is unsupported or planned;
-* a known failure passes;
-* the suite itself has a problem, such as a feature without a test;
-* the run is empty, no scenario passed, or the run did not finish.
+1. red: a scenario failed.
+2. unknown: the run did not finish, or has doubts.
+3. red: a pinned scenario is missing (unless the run was narrowed to less than its profile), is unsupported or planned
+   although it is pinned to run, or is a known failure that passes.
+4. unknown: a scenario is unknown or was not run. That includes one that was recorded as passed although its steps were
+   not. A planned scenario counts only if the suite's own code failed.
+5. red, but unknown for a check: the suite itself has a problem, a scenario was recorded twice (a retry must not hide a
+   failure), or no scenario passed.
+6. green.
 
 A planned scenario that passes only adds a note to the run. A known failure is caused by the known issue that the
 pins file names, or only by findings that the user lists in ``[[accepted]]``. Known failures are counted separately,
@@ -83,7 +84,8 @@ class RunEvaluation:
 
     Attributes:
         sentence: The result in one sentence.
-        why_red: All reasons why the run fails: ``run_reasons``, followed by the numbers of red scenarios.
+        why_red: All reasons why the run is not green: ``run_reasons``, followed by the numbers of red scenarios. For
+            a run with a conclusion, its items that are not green.
         run_reasons: The reasons for failing that belong to no single scenario.
         attention: Notes for the reader that do not fail the run.
         counts: The number of scenarios with each verdict, excluding known failures.
@@ -112,9 +114,9 @@ class RunEvaluation:
         return self.verdict is not Verdict.PASS
 
     @property
-    def exit_code(self) -> int:
-        """The process exit status for this result."""
-        return 1 if self.red else 0
+    def colour(self) -> str:
+        """The verdict as "green", "red" or "unknown"."""
+        return self.verdict.colour
 
 
 def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
@@ -125,7 +127,9 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
     )
     known = tuple(result for result in results if result.known)
     counts = dict.fromkeys(Verdict, 0) | Counter(result.verdict for result in results if not result.known)
-    run_reasons, notes = _check_run(run, results, counts)
+    mismatches, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)
+    run_reasons = [*_list_run_reasons(run, results, counts), *mismatches]
+    notes += _list_notes(run, results)
     passing = tuple(result for result in results if result.planned_passes)
     if passing:
         names = text.join_with_and([f"“{result.scenario.name}”" for result in passing])
@@ -136,12 +140,20 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
             f"{subject}: {names}. To enforce it, add it to cluster.built, or remove it from cluster.planned.",
             *notes,
         ]
-    verdict = _decide_run_verdict(counts, run_reasons)
-    summary = _summarize_counts(counts, run_reasons, 0 if run.kind == CHECK else run.left_out, len(known))
+    if conclusion := run.conclusion:
+        verdict, sentence = conclusion.verdict, text.ensure_full_stop(conclusion.headline)
+        why_red = [f"{item.name}: {item.evidence}" for item in conclusion.items if item.verdict.red]
+        why_red = why_red or [sentence][: verdict.red]
+    else:
+        verdict = _decide_run_verdict(run, counts, run_reasons, mismatches)
+        left_out = 0 if run.kind == CHECK else run.left_out
+        summary = _summarize_counts(counts, verdict, run_reasons, left_out, len(known))
+        sentence = _throwaway.extend_sentence(summary, run)
+        why_red = [*run_reasons, *_describe_failure_counts(counts)]
     return RunEvaluation(
         verdict=verdict,
-        sentence=_throwaway.extend_sentence(summary, run),
-        why_red=(*run_reasons, *_describe_failure_counts(counts)),
+        sentence=sentence,
+        why_red=tuple(why_red),
         run_reasons=tuple(run_reasons),
         attention=tuple(notes),
         counts=counts,
@@ -246,11 +258,11 @@ def _derive_reason(step: Step | None, verdict: Verdict) -> str:
     return text.first_line(step.error) or f"The step “{step.text}” is {step.verdict.value}."
 
 
-def _check_run(
+def _list_run_reasons(
     run: Run, results: Sequence[ScenarioResult], counts: Mapping[Verdict, int]
-) -> tuple[list[str], list[str]]:
-    """Return the reasons why the run as a whole fails, and the notes that do not fail it."""
-    reasons = [*_report_unfinished(run), *(text.ensure_full_stop(problem) for problem in run.problems)]
+) -> list[str]:
+    """Return the reasons why the run as a whole is not green, apart from its pins."""
+    reasons = [*_report_unfinished(run), *map(text.ensure_full_stop, (*run.doubts, *run.problems))]
     for phase in run.phases:
         if phase.outcome == "failed":
             detail = f": {phase.detail}" if phase.detail else ""
@@ -258,20 +270,29 @@ def _check_run(
             if run.provider == _throwaway.PROVIDER:
                 subject = f"{_throwaway.BLOCKED.capitalize()} {phase.unit}"
             reasons.append(text.ensure_full_stop(f"{subject}{detail}"))
-    accepted = [result.scenario for result in results if result.known and is_accepted(result.scenario)]
+    if run.is_attempt:
+        return reasons
     if not results:
         reasons.append("The run is empty: no scenario was recorded.")
-    elif not counts[Verdict.PASS] and not accepted:
+    elif not counts[Verdict.PASS] and not _list_accepted(results):
         reasons.append(NOTHING_PASSED)
     reasons += [
         f"The scenario {name} was recorded {times} times; a rerun is not a verdict."
         for name, times in Counter(result.scenario.id for result in results).items()
         if times > 1
     ]
-    pin_mismatches, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)
-    notes += [
+    return reasons
+
+
+def _list_accepted(results: Sequence[ScenarioResult]) -> list[Scenario]:
+    return [result.scenario for result in results if result.known and is_accepted(result.scenario)]
+
+
+def _list_notes(run: Run, results: Sequence[ScenarioResult]) -> list[str]:
+    """Return the notes that do not fail the run."""
+    notes = [
         f"{scenario.id} fails only because of accepted findings: it is neither green nor red."
-        for scenario in accepted
+        for scenario in _list_accepted(results)
     ]
     notes += (*run.notes, *_report_unmatched_acceptances(run))
     if run.faults:
@@ -280,7 +301,7 @@ def _check_run(
         )
     if left_out := _selection.describe_left_out(run, (*PROFILES, *TIERS)):
         notes.append(left_out)
-    return reasons + pin_mismatches, notes
+    return notes
 
 
 def _report_unmatched_acceptances(run: Run) -> Iterator[str]:
@@ -304,19 +325,29 @@ def _report_unfinished(run: Run) -> list[str]:
         # The message of an error for the user has its advice on a separate line.
         reason, _, advice = run.interrupted.partition("\n  to do: ")
         next_step = f" Next: {text.ensure_full_stop(advice)}" if advice else ""
-        return [f"The run was interrupted: {text.ensure_full_stop(reason)}{next_step}"]
+        what = "The command ended without a result" if run.is_attempt else "The run was interrupted"
+        return [f"{what}: {text.ensure_full_stop(reason)}{next_step}"]
     if run.finished:
         return []
+    if run.is_attempt:
+        return ["The run did not finish: the command is still running, or was killed."]
     last = f"; its last event was at {text.format_display_time(run.updated)}" if run.updated else ""
     return [f"The run did not finish{last}."]
 
 
-def _decide_run_verdict(counts: Mapping[Verdict, int], run_reasons: Sequence[str]) -> Verdict:
-    if counts[Verdict.FAIL]:
+def _decide_run_verdict(
+    run: Run, counts: Mapping[Verdict, int], run_reasons: Sequence[str], pin_mismatches: Sequence[str]
+) -> Verdict:
+    is_reliable = run.is_complete and not run.doubts
+    if counts[Verdict.FAIL] or (pin_mismatches and is_reliable):
         return Verdict.FAIL
-    if counts[Verdict.UNKNOWN] or (run_reasons and not counts[Verdict.NOT_RUN]):
+    if counts[Verdict.UNKNOWN]:
         return Verdict.UNKNOWN
-    return Verdict.NOT_RUN if counts[Verdict.NOT_RUN] else Verdict.PASS
+    if counts[Verdict.NOT_RUN]:
+        return Verdict.NOT_RUN
+    if not run_reasons:
+        return Verdict.PASS
+    return Verdict.FAIL if is_reliable and run.kind != CHECK else Verdict.UNKNOWN
 
 
 def _describe_failure_counts(counts: Mapping[Verdict, int]) -> list[str]:
@@ -328,7 +359,11 @@ def _describe_failure_counts(counts: Mapping[Verdict, int]) -> list[str]:
 
 
 def _summarize_counts(
-    counts: Mapping[Verdict, int], run_reasons: Sequence[str], left_out: int, known_failures: int
+    counts: Mapping[Verdict, int],
+    verdict: Verdict,
+    run_reasons: Sequence[str],
+    left_out: int,
+    known_failures: int,
 ) -> str:
     """The verdict in one sentence, such as "27 of 30 scenarios pass; 2 fail; 1 could not be observed.".
 
@@ -336,10 +371,10 @@ def _summarize_counts(
     Scenarios outside the selection are not counted.
     """
     passed = counts[Verdict.PASS]
-    expected = passed + sum(counts[verdict] for verdict in RED)
+    expected = passed + sum(counts[one] for one in RED)
     if not expected:
         return run_reasons[0] if run_reasons else "No scenario was expected to pass."
-    red = _format_counts(*((counts[verdict], *verbs) for verdict, verbs in _RED_VERBS.items()))
+    red = _format_counts(*((counts[one], *verbs) for one, verbs in _RED_VERBS.items()))
     neutral = _format_counts(
         (known_failures, "is known to fail", "are known to fail"),
         (counts[Verdict.UNSUPPORTED], "did not apply", "did not apply"),
@@ -355,7 +390,7 @@ def _summarize_counts(
     else:
         opening = f"All {passed:,} selected scenarios pass" if left_out else f"All {passed:,} scenarios pass"
     if run_reasons and not red:
-        opening += ", but the run is red"
+        opening += f", but the run is {verdict.colour}"
     return f"{'; '.join((opening, *red, *neutral))}."
 
 

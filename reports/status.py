@@ -1,6 +1,7 @@
 """``status.html`` and ``badge.svg``: whether the platform works, for readers without access to the reports.
 
-Neither contains evidence, scenario names or addresses. During a run, they show the previous run.
+Neither contains evidence, scenario names or addresses. While the newest run has no result, they show the categories of
+the previous run, but are not green.
 """
 
 import re
@@ -41,6 +42,7 @@ def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) 
     return pages.load_template(PAGE).render(
         cluster=_get_public_name(run),
         runs=runs,
+        has_result=_has_result(run),
         chapters=_list_category_statuses(runs),
         style=pages.read_static_file("shared.css"),
     )
@@ -53,6 +55,8 @@ def render_badge(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Reda
     if runs:
         label = _format_badge_label(runs[-1])
         colour = "#1b6e46" if runs[-1].green else "#b3261e"
+    if not _has_result(run) and (not runs or runs[-1].green):
+        label, colour = "no result", "#59626d"
     return pages.load_template(BADGE).render(
         name=name,
         said=label,
@@ -62,11 +66,17 @@ def render_badge(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Reda
     )
 
 
+def _has_result(run: Run) -> bool:
+    return run.is_complete or bool(run.faults)
+
+
 def _list_finished_runs(run: Run, judged: RunEvaluation) -> Sequence[PastRun]:
-    """Return the finished runs, oldest first. Partial runs are used only if there is no full run."""
-    all_runs = (*judged.changes.runs, parse_summary(results.build_document(run, judged)))
-    finished = [past_run for past_run in all_runs if past_run.finished and not past_run.faults]
-    return ([past_run for past_run in finished if not past_run.selection] or finished)[-charts.MAX_RUNS :]
+    """Return the finished runs, oldest first. Beside full runs, only a partial run that has just failed counts."""
+    newest = parse_summary(results.build_document(run, judged))
+    finished = [one for one in (*judged.changes.runs, newest) if one.finished and not one.faults]
+    if any(not one.selection for one in finished):
+        finished = [one for one in finished if not one.selection or (one is newest and not one.green)]
+    return finished[-charts.MAX_RUNS :]
 
 
 def _list_category_statuses(runs: Sequence[PastRun]) -> list[CategoryStatus]:

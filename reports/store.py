@@ -17,7 +17,7 @@ Run ids sort by time.
 import contextlib
 import re
 import secrets
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Iterable, Iterator
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -88,6 +88,14 @@ def load(folder: Path) -> Run:
         raise UnreadableRun(f"{path} cannot be read: {problem}") from problem
 
 
+def iter_tested_runs(out: Path) -> Iterator[Run]:
+    """Yield the readable runs in ``out`` that have scenarios, newest first."""
+    for folder in list_run_folders(out):
+        with contextlib.suppress(UnreadableRun):
+            if (run := load(folder)).scenarios:
+                yield run
+
+
 def find(path: Path) -> Path:
     """The run folder for a path given by the user.
 
@@ -131,7 +139,7 @@ def list_saved_runs(out: Path) -> list[Path]:
 
 
 def find_unrecorded_run(out: Path) -> str:
-    """Return the id of the newest run if it was killed before it wrote a record, or else ""."""
+    """Return the id of the newest run if it could not write a record, or else ""."""
     newest = next(iter(_list_run_folders(out)), None)
     return newest.name if newest and newest not in list_saved_runs(out)[:1] else ""
 

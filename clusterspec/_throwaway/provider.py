@@ -137,7 +137,7 @@ class ThrowawayProvider:
                 self.engine.check()
             session.revisions = revisions
             if revisions.later is None:
-                raise NothingSelected("no cluster was created", "")
+                raise NothingSelected("no cluster was created")
             plan, checkout = (
                 (revisions.earlier, revisions.tree) if revisions.earlier else (revisions.later, checkout)
             )

@@ -9,7 +9,7 @@ import filecmp
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from fnmatch import fnmatchcase
-from pathlib import Path
+from pathlib import Path, PurePosixPath
 
 from clusterspec._throwaway import editing, git_filters, omissions, overrides, working_tree
 from clusterspec._throwaway.applications import Layout, list_changed, name_member
@@ -28,6 +28,7 @@ from clusterspec.repository.reading.kustomizations import to_builtin_types
 KEEPS_DATA = "data-is-kept"
 _ROLLING_UPDATE = "rwo-means-recreate"
 _INVISIBLE = "it differs only in what a throwaway cluster leaves out or replaces"
+_ENCRYPTED = "only an encrypted value changed, and a throwaway cluster gets a generated one"
 
 
 @dataclass(frozen=True, slots=True)
@@ -91,9 +92,11 @@ class Planner:
         if errors := tuple(_list_render_errors(old.original, new.original, files)):
             return replace(revisions, findings=errors)
         in_new, in_old = list_changed(old.layout, new.layout), list_changed(new.layout, old.layout)
+        encrypted = _list_owners(new.layout, {*files} & {*old.replaced_files, *new.replaced_files})
+        hidden = {} if request.names else {part: _ENCRYPTED for part in encrypted if part not in in_new}
         revisions = replace(
             revisions,
-            changed=tuple(part for part in in_new if part in in_old),
+            changed=(*(part for part in in_new if part in in_old), *hidden),
             added=tuple(part for part in in_new if part not in in_old),
             removed=tuple(part for part in in_old if part not in in_new),
             findings=tuple(_check_change(self.checkout, old.original, new.original)),
@@ -103,16 +106,21 @@ class Planner:
         try:
             later = _build_slice(new, request)
         except NothingSelected as error:
-            lines = (line.strip().partition(" cannot run: ") for line in error.says.splitlines())
-            reasons = {part: why for part, _, why in lines}
-            return replace(revisions, untested={part: reasons.get(part, _INVISIBLE) for part in in_new})
+            reasons = {part: obstacle.what for part, obstacle in error.refused.items()}
+            return replace(
+                revisions, untested=hidden | {part: reasons.get(part, _INVISIBLE) for part in in_new}
+            )
         if not request.is_derived:
             chosen, added = later.selection.requested, revisions.added
             changed = tuple(part for part in chosen if part not in added)
             revisions = replace(
                 revisions, changed=changed, added=tuple(part for part in chosen if part in added), removed=()
             )
-        untested = {part: obstacle.what for part, obstacle in later.selection.refused.items()}
+        left_out = (
+            part for part in (*revisions.changed, *revisions.added) if part not in later.selection.requested
+        )
+        untested = dict.fromkeys(left_out, _INVISIBLE) | hidden
+        untested |= {part: obstacle.what for part, obstacle in later.selection.refused.items()}
         return self._add_earlier(replace(revisions, later=later, untested=untested), later, old, request)
 
     def _add_earlier(self, revisions: Revisions, later: Plan, old: Rewriter, request: Request) -> Revisions:
@@ -205,6 +213,18 @@ def _build_slice(rewriter: Rewriter, request: Request) -> Plan:
 
 def _list_members(plan: Plan, original: Layout) -> set[str]:
     return {*map(name_member, Layout(plan.deployment, original).members)}
+
+
+def _list_owners(layout: Layout, files: Collection[str]) -> list[str]:
+    """Return the parts that these files define, or whose generators and charts are in a folder above them."""
+    folders = {parent for file in files for parent in PurePosixPath(file).parents}
+    owners: dict[str, None] = {}
+    for member in layout.members:
+        obj, application = member.object, layout.get_application(member)
+        reads_files = obj.source is None or bool(member.releases)
+        if obj.file in files or (reads_files and PurePosixPath(obj.file).parent in folders):
+            owners[application.name if application else name_member(member)] = None
+    return [*owners]
 
 
 def _list_changed_files(tree: Path, checkout: Path, names: Iterable[str]) -> tuple[str, ...]:

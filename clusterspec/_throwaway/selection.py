@@ -87,7 +87,11 @@ class Selection:
 
 
 class NothingSelected(UserError):
-    """No application that can run has changed."""
+    """No application that can run has changed. `refused` says why each changed one cannot run."""
+
+    def __init__(self, says: str, refused: Mapping[str, Obstacle] | None = None) -> None:
+        super().__init__(says, "")
+        self.refused = refused or {}
 
 
 class Slice:
@@ -135,8 +139,8 @@ class Slice:
                     self._add_member(member, "")
         if (refused and not request.is_derived) or not self.requested:
             lines = [f"{name} cannot run: {obstacle}" for name, obstacle in refused.items()]
-            error = NothingSelected if request.is_derived else UserError
-            raise error("\n  ".join(lines) or "no application that can run has changed", "")
+            message = "\n  ".join(lines) or "no application that can run has changed"
+            raise NothingSelected(message, refused) if request.is_derived else UserError(message, "")
         self._add_identity_providers(request)
         self._complete()
         self._add_harmless()

@@ -148,6 +148,15 @@ def _run_check(args: argparse.Namespace) -> CommandResult:
         raise Failure("--ca-file requires --network")
     if args.snapshot and (options := [name for name in _LIVE_ONLY_OPTIONS if getattr(args, name)]):
         raise Failure(f"--snapshot cannot be combined with --{options[0].replace('_', '-')}")
+    if args.rules or (args.snapshot and not args.run_dir):  # these save no run
+        return _check(args)
+    from clusterspec.cli import attempt
+
+    with attempt.record_attempt(args, attempt.name_check_target(args)):
+        return _check(args)
+
+
+def _check(args: argparse.Namespace) -> CommandResult:
     from clusterspec.cli import user_settings
 
     settings = user_settings.load_settings(args)

@@ -21,7 +21,6 @@ from clusterspec.reports.digest import Digest, build_digest
 from clusterspec.reports.model import CHECK, HEALTH, Run, Scenario
 from clusterspec.reports.run_evaluation import RunEvaluation
 
-_STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
 _LIMITATIONS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
 _LIMITATIONS_WITH_NETWORK = (
     "Websites were requested without logging in, and from this machine rather than from an internet client.",
@@ -112,7 +111,7 @@ def build_result(
     status = (
         Status.INTERRUPTED
         if run.interrupted.startswith("KeyboardInterrupt")
-        else _STATUS_BY_VERDICT[run_digest.colour]
+        else Status.from_colour(judged.colour)
     )
     report = {"report": str(page)} if page else {}
     if args and args.short:

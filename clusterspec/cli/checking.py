@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import argparse
 import contextlib
-import shlex
 import time
 from collections.abc import Callable, Generator, Mapping, Sequence
 from dataclasses import dataclass, replace
@@ -16,6 +15,7 @@ from typing import TYPE_CHECKING
 from clusterspec import changes, paths, text
 from clusterspec.changes import Fingerprint, runs
 from clusterspec.cli import check_result
+from clusterspec.cli.attempt import format_command_line
 from clusterspec.cli.user_settings import UserSettings
 from clusterspec.discovery.scope import find_permitted_scope, read_permitted_scope
 from clusterspec.health import Ref, Snapshot
@@ -28,7 +28,7 @@ from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.provisioning.secret import notify_of_secrets
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import store
-from clusterspec.reports.model import Fact, Run, Scenario
+from clusterspec.reports.model import Conclusion, Fact, Run, Scenario
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.recorder import Recorder
 from clusterspec.reports.run_evaluation import RunEvaluation
@@ -80,6 +80,8 @@ class ClusterCheck:
         self.owner, self.access = owner, access
         self.api = Api(access.path, LocalVantage(WORKSTATION))
         self.out = (args.run_dir or paths.default_runs_dir(Path.cwd())).absolute()
+        if attempt := getattr(args, "attempt", None):
+            attempt.cluster = access.cluster_name
         self.lists: ListCache | None = None
         self._scope: tuple[str, list[str]] | None = None
 
@@ -189,6 +191,7 @@ class ClusterCheck:
         *,
         version: str = "",
         facts: Mapping[str, Fact] | None = None,
+        conclusion: Conclusion | None = None,
     ) -> RecordedCheck:
         """Evaluate the snapshot, add the network results, and save the run with its report and fingerprint.
 
@@ -203,10 +206,11 @@ class ClusterCheck:
             identity=str(
                 get_mapping(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
             ),
-            command=_format_command_line(self._args),
+            command=format_command_line(self._args),
             facts=facts or {},
             versions={"kubernetes": version} if version else {},
             notes=tuple(map(text.ensure_full_stop, self.remarks)),
+            conclusion=conclusion,
         )
         run = check_result.add_application_overview(
             check_result.evaluate_snapshot(snapshot, self.owner.accepted, run, asked), snapshot
@@ -236,10 +240,3 @@ def prepare_check(
         trust_ca(getattr(args, "ca_file", None), "--ca-file") as combined_bundle,
     ):
         yield redactor, combined_bundle or inventory_bundle
-
-
-def _format_command_line(args: argparse.Namespace) -> str:
-    """Format the command line, omitting the arguments of a command after --, which may contain a password."""
-    wrapped_command = getattr(args, "passed", ())
-    own_arguments = args.typed[: len(args.typed) - len(wrapped_command)]
-    return shlex.join(["clusterspec", *own_arguments, *(Path(word).name for word in wrapped_command[:1])])

@@ -57,6 +57,18 @@ def build_selection_options(args: argparse.Namespace) -> list[str]:
 
 
 def _run_lab(args: argparse.Namespace) -> CommandResult | Status:
+    if args.no_report:
+        return _build_and_test(args)
+    from clusterspec.cli.attempt import record_attempt
+
+    with record_attempt(args, args.inventory.stem) as attempt:
+        result = _build_and_test(args)
+        if result is Status.USAGE:
+            attempt.fail("this machine cannot be set up for the lab")
+        return result
+
+
+def _build_and_test(args: argparse.Namespace) -> CommandResult | Status:
     extras.require("lab")
     from clusterspec.cli import session
     from clusterspec.inventory import load

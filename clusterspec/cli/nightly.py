@@ -6,6 +6,7 @@
 from __future__ import annotations
 
 import argparse
+import contextlib
 import datetime as dt
 import os
 import re
@@ -214,31 +215,36 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
     try:
         index = command.parse_shard(args.shard) if args.shard else None
         file, shard, runs_dir = command.select_inventory(
-            args.inventory or [_default_inventory()],
+            args.inventory or [Path(suites.INVENTORY)],
             index,
             args.run_dir or paths.default_runs_dir(Path.cwd()),
         )
     except ValueError as error:
         raise Failure(str(error)) from None
     command.prepare_process()
-    original_inventory = load(file)
-    inventory = with_fixed_context(original_inventory, args.context)
-    refuse_outside_its_lab(inventory)
-    provider = provider_for(inventory, ProviderOptions())
-    config = NightlyConfig(
-        inventory=inventory,
-        file=file.absolute(),
-        tier=args.profile,
-        out=runs_dir.absolute(),
-        root=paths.ROOT,
-        provider=provider,
-        confirmed=args.confirm_target,
-        shard=shard,
-        implicit_context=not (args.context or original_inventory.names_cluster),
-        suite=_find_suite(args, file),
-    )
-    config = _schedules.configure(config, args.scenario, args.name, args.every)
-    with trust_ca(inventory.cluster.ca_file):
+    stack = contextlib.ExitStack()
+    with command.record_startup_error(args, file, shard, runs_dir):
+        if not args.inventory:
+            _default_inventory()
+        original_inventory = load(file)
+        inventory = with_fixed_context(original_inventory, args.context)
+        refuse_outside_its_lab(inventory)
+        provider = provider_for(inventory, ProviderOptions())
+        config = NightlyConfig(
+            inventory=inventory,
+            file=file.absolute(),
+            tier=args.profile,
+            out=runs_dir.absolute(),
+            root=paths.ROOT,
+            provider=provider,
+            confirmed=args.confirm_target,
+            shard=shard,
+            implicit_context=not (args.context or original_inventory.names_cluster),
+            suite=_find_suite(args, file),
+        )
+        config = _schedules.configure(config, args.scenario, args.name, args.every)
+        stack.enter_context(trust_ca(inventory.cluster.ca_file))
+    with stack:
         if not args.test_channels:
             gitignore.create_ignored_folder(runs_dir.absolute())
         if args.gate:

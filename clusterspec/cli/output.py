@@ -22,6 +22,11 @@ class Status(IntEnum):
     USAGE = 4
     INTERRUPTED = 130
 
+    @classmethod
+    def from_colour(cls, colour: str) -> Status:
+        """Return the status for a verdict."""
+        return {"green": cls.OK, "red": cls.RED}.get(colour, cls.UNKNOWN)
+
     @property
     def colour(self) -> str:
         """The verdict for this status: "green", "red" or "unknown"."""
@@ -31,7 +36,7 @@ class Status(IntEnum):
 EXIT_STATUS_DESCRIPTIONS = {
     Status.OK: "green, or done",
     Status.RED: "red: a check failed",
-    Status.UNKNOWN: "unknown: the cluster could not be observed",
+    Status.UNKNOWN: "unknown: the cluster could not be observed, or evidence is missing",
     Status.REFUSED: "refused: confirmation is missing, the cluster is the wrong one, or another run is in progress",
     Status.USAGE: "the command line or a file is wrong",
     Status.INTERRUPTED: "interrupted",

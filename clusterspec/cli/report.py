@@ -17,6 +17,7 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 
 if TYPE_CHECKING:
     from clusterspec.reports.model import Run
+    from clusterspec.reports.run_evaluation import RunEvaluation
 
 RBAC_PROFILES = ("readonly", "conformance", "disruptive")
 """The profiles that have their own RBAC roles."""
@@ -196,9 +197,8 @@ def _translate_errors() -> Generator[None]:
 
 def reevaluate_run(args: argparse.Namespace) -> CommandResult:
     """Re-evaluate a saved run and rewrite its reports."""
-    from clusterspec.cli.verdict import get_exit_status
     from clusterspec.redaction.redactor import Redactor
-    from clusterspec.reports import publish, results, roots, summary
+    from clusterspec.reports import publish, results
     from clusterspec.runner.causes import reanalyze_causes
 
     folder, saved_run = _load_run(args)
@@ -212,29 +212,35 @@ def reevaluate_run(args: argparse.Namespace) -> CommandResult:
     problems, evaluation = publish.write_reports(runs_dir, folder, saved_run, Redactor())
     for problem in problems:
         print(problem, file=sys.stderr)
+    lines = [
+        f"{saved_run.cluster}, {saved_run.id}: {evaluation.sentence}",
+        *(f"  {line}" for line in _explain_verdict(saved_run, evaluation)),
+        str(folder / publish.PAGE),
+    ]
+    data = {**results.build_document(saved_run, evaluation), "report": folder / publish.PAGE}
+    return CommandResult(
+        "\n".join(lines), data, Status.RED if problems else Status.from_colour(evaluation.colour)
+    )
+
+
+def _explain_verdict(saved_run: Run, evaluation: RunEvaluation) -> list[str]:
+    from clusterspec.reports import roots, summary
+
+    if conclusion := saved_run.conclusion:
+        return [f"{evaluation.colour}: {reason}" for reason in evaluation.why_red if conclusion.items]
     root_causes = roots.group_by_root_cause(saved_run, evaluation)
     reasons = (
         *roots.list_run_reasons(evaluation, root_causes),
         *evaluation.why_red[len(evaluation.run_reasons) :],
     )
-    lines = [
-        f"{saved_run.cluster}, {saved_run.id}: {evaluation.sentence}",
-        *(
-            f"  {line}"
-            for line in summary.format_root_causes(
-                root_causes, roots.find_unrelated_problems(evaluation, root_causes)
-            )
-        ),
-        *(f"  red: {reason}" for reason in reasons),
-        *(f"  note: {note}" for note in evaluation.attention),
-        str(folder / publish.PAGE),
+    return [
+        *summary.format_root_causes(root_causes, roots.find_unrelated_problems(evaluation, root_causes)),
+        *(f"{evaluation.colour}: {reason}" for reason in reasons if reason != evaluation.sentence),
+        *(f"note: {note}" for note in evaluation.attention),
     ]
-    data = {**results.build_document(saved_run, evaluation), "report": folder / publish.PAGE}
-    return CommandResult("\n".join(lines), data, Status.RED if problems else get_exit_status(data))
 
 
 def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
-    from clusterspec.cli.verdict import get_exit_status
     from clusterspec.reports import results, run_evaluation, store
 
     if killed_run_id := store.find_unrecorded_run(runs_dir):
@@ -243,7 +249,7 @@ def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
     for reason in evaluation.why_red:
         print(f"{saved_run.cluster}, {saved_run.id}: {reason}", file=sys.stderr)
     data = results.build_document(saved_run, evaluation)
-    return CommandResult(data=data, status=get_exit_status(data))
+    return CommandResult(data=data, status=Status.from_colour(evaluation.colour))
 
 
 def _compare_runs(args: argparse.Namespace) -> CommandResult:
@@ -329,6 +335,8 @@ def generate_rbac(args: argparse.Namespace) -> CommandResult:
         raise Failure("--save updates deploy/rbac, so it works only in a source checkout")
     if args.run or args.from_run or args.save:
         _, saved_run = _load_run(args)
+        if saved_run.is_attempt:
+            raise Failure(f"the run {saved_run.id} has no scenarios\n  to do: name another run")
         if args.save:
             rbac.save(saved_run)
             return CommandResult(str(rbac.FOLDER), {"folder": rbac.FOLDER})

@@ -180,6 +180,15 @@ def locate_inventory(args: argparse.Namespace) -> None:
 
 
 def _run_scenarios(args: argparse.Namespace) -> CommandResult:
+    if args.preflight or args.watch or args.no_report:  # these save no run
+        return _run_pytest(args)
+    with garbage.reduce_collection():
+        from clusterspec.cli.attempt import record_attempt
+    with record_attempt(args, Path(args.inventory or suites.INVENTORY).stem, begin=False):
+        return _run_pytest(args)
+
+
+def _run_pytest(args: argparse.Namespace) -> CommandResult:
     locate_inventory(args)
     if args.watch_timeout is not None and not args.watch:
         raise Failure("--watch-timeout needs --watch")

@@ -204,8 +204,9 @@ def _list_target_runs(out: Path, cluster: str | None) -> list[PastRun]:
 
     def query(index: history.History) -> list[PastRun]:
         for latest in index.latest():
-            if cluster in {None, latest.cluster}:
-                return [run for run in index.runs(latest.cluster, latest.target) if not run.faults]
+            runs = [run for run in index.runs(latest.cluster, latest.target) if run.verdicts]
+            if runs and cluster in {None, latest.cluster}:
+                return [run for run in runs if not run.faults]
         return []
 
     if runs := history.query_index(out, query):

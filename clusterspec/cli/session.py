@@ -11,7 +11,7 @@ import pytest
 
 from clusterspec import suites
 from clusterspec.cli.output import CommandResult, Failure, Status
-from clusterspec.cli.verdict import get_exit_status
+from clusterspec.reports.model import Verdict
 
 _FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
 
@@ -81,7 +81,9 @@ def _get_exit_status(code: int, results: dict[str, Any]) -> Status:
     if code == pytest.ExitCode.INTERNAL_ERROR or (code == pytest.ExitCode.TESTS_FAILED and not results):
         return Status.UNKNOWN
     # Without scenarios, the specification could not be collected.
-    return (get_exit_status(results) or Status.RED) if results.get("scenarios") else Status.USAGE
+    if not results.get("scenarios"):
+        return Status.USAGE
+    return Status.from_colour(Verdict(results["verdict"]).colour) or Status.RED
 
 
 class _ResultCollector:
@@ -108,7 +110,7 @@ class _ResultCollector:
     @pytest.hookimpl(tryfirst=True)
     def pytest_unconfigure(self, config: pytest.Config) -> None:
         """Read the results before other plugins clean up."""
-        from clusterspec.fixtures import pins, target
+        from clusterspec.fixtures import attempt, pins, target
         from clusterspec.reports import store
         from clusterspec.runner import options
 
@@ -116,6 +118,8 @@ class _ResultCollector:
             self.status = Status.REFUSED
         self.pinned = config.stash.get(pins.PIN_SUMMARY, self.pinned)
         settings = config.stash.get(options.SETTINGS, None)
-        if settings is not None and (file := settings.folder / store.RESULTS_FILE).is_file():
+        if settings is None or attempt.is_unrecorded(config):
+            return
+        if (file := settings.folder / store.RESULTS_FILE).is_file():
             self.results = json.loads(file.read_bytes())
             self.folder = settings.folder if settings.keeps_report else None

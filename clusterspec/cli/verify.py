@@ -12,7 +12,8 @@ from clusterspec.cli.output import CommandResult, Failure
 
 _HELP_DETAILS = """\
 Waits until Flux or Argo CD has applied the revision and the rollouts have finished, then checks the cluster.
-The result is red for new problems and lost data until they are fixed, and unknown if the cluster has not settled.
+The result is red for new problems and lost data until they are fixed. It is unknown if the cluster has not settled,
+or if nothing has used a changed object.
 
 examples:
   git push && clusterspec verify --revision HEAD
@@ -66,7 +67,8 @@ def add(commands: parsing.Commands) -> None:
         nargs="?",
         const="exercised",
         choices=("exercised", "answered", "ready"),
-        help="report unknown unless every changed object has at least this evidence (default: exercised)",
+        help="report unknown unless every changed object has at least this evidence (without a value: "
+        "exercised; without the option: ready, for the objects of this change)",
     )
     parser.add_argument(
         "--allow-data-loss",
@@ -79,7 +81,7 @@ def add(commands: parsing.Commands) -> None:
     parser.add_argument(
         "--accept-changes",
         action="store_true",
-        help="stop tracking the changed objects that were not exercised, and their warnings",
+        help="accept the changed objects that were not tested, and stop tracking them and their warnings",
     )
     run.add_suite(parser)
     parser.add_argument(
@@ -108,6 +110,13 @@ def _parse_pvc(value: str) -> str:
 
 
 def _run_verify(args: argparse.Namespace) -> CommandResult:
+    from clusterspec.cli import attempt
+
+    with attempt.record_attempt(args, attempt.name_check_target(args)):
+        return _validate_and_verify(args)
+
+
+def _validate_and_verify(args: argparse.Namespace) -> CommandResult:
     explicit_inventory, args.inventory = args.inventory, parsing.find_inventory_file(args)
     args.inventory_is_implied = args.inventory is not None and explicit_inventory is None
     if args.passed and not shutil.which(args.passed[0]):

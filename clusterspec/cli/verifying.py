@@ -5,7 +5,8 @@
 3. Check the last snapshot, and with `--network` the websites and alerts. Only new problems make the result red.
 4. Run the scenarios that the change affects. If the user has no inventory, `--network` discovers a temporary one.
 5. Save new problems in the state file (`CarryOver`), where they stay "open" for later verifications until fixed.
-6. Set the commit status, send notifications, and return the verdict.
+6. Store the verdict in the last run; until then, each saved run is unknown. Set the commit status,
+   send notifications, and return the verdict.
 """
 
 from __future__ import annotations
@@ -13,6 +14,7 @@ from __future__ import annotations
 import argparse
 import importlib
 import os
+import shlex
 import sys
 import tempfile
 from collections.abc import Iterator
@@ -35,10 +37,9 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Progress
 from clusterspec.provisioning import credentials, kubeconfig
 from clusterspec.reports import console, store
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.model import Run, Scenario, Verdict
+from clusterspec.reports.digest import build_digest_to_compare
+from clusterspec.reports.model import Conclusion, Run, Scenario, Verdict
 from clusterspec.reports.publish import PAGE
-from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.state.formats import Newer
 from clusterspec.suites import INVENTORY
 from clusterspec.verify import _relevance, _report, command, delivery, state_file, verdict
@@ -56,7 +57,6 @@ from clusterspec.websites import promises
 if TYPE_CHECKING:
     from clusterspec.cli.temporary_inventory import TemporaryInventory
 
-_EXIT_STATUS_BY_VERDICT = {"green": Status.OK, "red": Status.RED, "unknown": Status.UNKNOWN}
 _COMMIT_STATE_BY_VERDICT: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
 
 
@@ -110,7 +110,7 @@ class _VerifyRequest:
 
 def run_verification(args: argparse.Namespace) -> CommandResult:
     """Verify the change, set the commit status, send notifications and return the result."""
-    request = _VerifyRequest.from_args(args)
+    request, accept_command = _VerifyRequest.from_args(args), _format_accept_command(args)
     settings = user_settings.load_settings(args, args.inventory or Path(INVENTORY))
     inventory = request.inventory
     ca_file = (inventory and inventory.cluster.ca_file) or settings.ca_file
@@ -138,9 +138,17 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
             for note in request.set_status(name, "error", reason):
                 print(note, file=sys.stderr)
             raise
-    verification = verification.require_coverage(args.require_coverage)
-    notes += _report.update_reports(verification, check.out, run_ids, check.redactor)
-    notes += request.set_status(name, _COMMIT_STATE_BY_VERDICT[verification.colour], verification.summary)
+    remedy = f"Test it, or accept it with `{accept_command}`"
+    if not verification.compared_with:
+        remedy = (
+            f"This run is the baseline of the next change. Accept the present state with `{accept_command}`"
+        )
+    coverage = replace(verification.coverage, required=args.require_coverage, remedy=remedy)
+    verification = replace(verification, coverage=coverage).require_evidence()
+    conclusion = verification.conclude()
+    colour = conclusion.verdict.colour
+    notes += _report.save_conclusion(conclusion, check.out, run_ids, check.redactor)
+    notes += request.set_status(name, _COMMIT_STATE_BY_VERDICT[colour], verification.summary)
     if args.notify and inventory:
         from clusterspec.verify.notifications import send_result
 
@@ -155,9 +163,16 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
     )
     lines += [check_result.format_report_line(page)] if page else []
     data = {**verification.document(), **({"report": str(page)} if page else {})}
-    return CommandResult(
-        "\n".join(lines), data, _EXIT_STATUS_BY_VERDICT[verification.colour], compact=args.short
-    )
+    return CommandResult("\n".join(lines), data, Status.from_colour(colour), compact=args.short)
+
+
+def _format_accept_command(args: argparse.Namespace) -> str:
+    """Return the command that accepts the untested changes. It verifies the same change, but repeats no command."""
+    names = ["revision", "repository", "context", "namespace", "run_dir", "secrets"]
+    names += ["kubeconfig"] if args.kubeconfig and Path(args.kubeconfig).is_file() else []  # not a pipe
+    names += [] if getattr(args, "inventory_is_implied", False) else ["inventory"]
+    options = (f"--{name.replace('_', '-')}={value}" for name in names if (value := getattr(args, name)))
+    return shlex.join(["clusterspec", "verify", *options, "--accept-changes"])
 
 
 def _require_one_cluster(args: argparse.Namespace, access: kubeconfig.Kubeconfig) -> None:
@@ -283,10 +298,12 @@ def _record_health_check(
     facts = {COMPARED_WITH: comparison.earlier.run.id if comparison.earlier else NO_RUN}
     facts |= {VERIFIED: evidence.target.commit} if evidence.target else {}
     results = (*network_scenarios, *evidence.scenarios)
-    recorded = check.record(snapshot, comparison.now, results, version=check.version(), facts=facts)
+    recorded = check.record(
+        snapshot, comparison.now, results, version=check.version(), facts=facts, conclusion=Conclusion()
+    )
     evidence = replace(
         evidence,
-        digests=[build_digest(recorded.run, recorded.judged, by_fault=False)],
+        digests=[build_digest_to_compare(recorded.run)],
         scenarios=recorded.run.scenarios,
         scenario_advice=_advise_on_scenarios(request),
     )
@@ -299,7 +316,7 @@ def _add_scenario_results(evidence: verdict.Evidence, run: Run) -> verdict.Evide
     comparison = evidence.look.comparison
     return replace(
         evidence,
-        digests=[*evidence.digests, build_digest(run, evaluate_run(run), by_fault=False)],
+        digests=[*evidence.digests, build_digest_to_compare(run)],
         scenarios=(*evidence.scenarios, *run.scenarios),
         starts=ScenarioDependencies(comparison.now, run.settings, comparison.series.rewind()).starts,
     )
@@ -399,7 +416,9 @@ def _run_with_baseline(request: _VerifyRequest, check: ClusterCheck) -> tuple[Ba
     network_scenarios = (
         (*check.check_websites(snapshot), check.check_alerts(snapshot)) if request.args.network else ()
     )
-    recorded = check.record(snapshot, fingerprint, network_scenarios, version=check.version())
+    recorded = check.record(
+        snapshot, fingerprint, network_scenarios, version=check.version(), conclusion=Conclusion()
+    )
     earlier = BaselineRun(recorded.run, fingerprint, tuple(store.list_run_folders(check.out)))
     sys.stdout.flush()
     return earlier, command.run(request.args.passed, check.access, identity)

@@ -22,11 +22,10 @@ from clusterspec.fixtures import events
 from clusterspec.fixtures.controller import RunController
 from clusterspec.inventory import Inventory
 from clusterspec.reports import console, store
-from clusterspec.reports.digest import DigestEntry, build_digest
+from clusterspec.reports.digest import DigestEntry, build_digest_to_compare
 from clusterspec.reports.findings import get_finding_key
 from clusterspec.reports.model import NotJudged, Run, Verdict
 from clusterspec.reports.recorder import Recorder
-from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner import concurrency
 from clusterspec.runner.scenario_dependencies import ScenarioDependencies
 from clusterspec.verify import _relevance, verdict
@@ -102,7 +101,7 @@ def _run_scenarios(
     slow_seconds: float,
     plugins: Sequence[object] = (),
 ) -> ScenarioRun:
-    options = [*options, "--without-refresh", "--quick-first"]
+    options = [*options, "--without-refresh", "--quick-first", "--pending-verdict"]
     options += (f"--also-select={scenario}" for scenario in comparison.scenarios_to_repeat)
     for name, fingerprint in (("before", comparison.before), ("now", comparison.now)):
         if comparison.before and fingerprint:
@@ -203,7 +202,7 @@ class _ProgressPlugin:
         comparison = self._comparison
         starts = ScenarioDependencies(comparison.now, partial_run.settings, comparison.series.rewind()).starts
         attribution = Attribution(comparison, self._checkout, partial_run.scenarios, starts)
-        digest = build_digest(partial_run, evaluate_run(partial_run), by_fault=False)
+        digest = build_digest_to_compare(partial_run)
         verification = verdict.compare(
             comparison, [digest], (), is_unrelated=partial(_relevance.is_unrelated, attribution)
         )

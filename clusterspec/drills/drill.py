@@ -37,6 +37,7 @@ class RestoreTest:
         applications: the started applications, in order. Page checks use the last one.
         tried: the PVCs and databases for which a restore was attempted.
         is_refuted: a check failed, so the backup is unverified even if the finding is accepted.
+        compared: the number of the original's items that the comparisons have found in the copies.
 
     """
 
@@ -46,6 +47,7 @@ class RestoreTest:
         self.applications: list[RestoredApplication] = []
         self.tried: list[Ref] = []
         self.is_refuted = False
+        self.compared = 0
         self._started_at = time.monotonic()
         self._dedicated_pvcs = set[str]()
 

@@ -3,7 +3,6 @@
 import base64
 import copy
 import itertools
-import re
 from collections.abc import Callable, Collection, Mapping
 from dataclasses import replace
 from operator import not_
@@ -29,10 +28,10 @@ from clusterspec.probes.waiting import (
     eventually,
     never_give_up,
 )
+from clusterspec.redaction.names import may_be_secret
 
 EXIT_PROGRAM_MISSING = 125
 """The exit status of a script that calls a missing program."""
-_CONFIDENTIAL_KEY = re.compile(r"pass|pwd|secret|token|key|credential", re.IGNORECASE)
 _MIN_REDACTED_LENGTH, _MIN_LITERAL_SECRET_LENGTH = 4, 8
 _FATAL_WAITING_REASONS = frozenset(
     {"ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull", "CreateContainerConfigError"}
@@ -190,15 +189,15 @@ class RestoreNamespace:
         reports. Other values are not, because redacting a username everywhere would garble the report.
         """
         self._redacted_values.add(value.strip())
-        if _CONFIDENTIAL_KEY.search(key) and value.strip():
+        if may_be_secret(key) and value.strip():
             sent.announce_secret(name, value.strip())
 
     def hide_variables(self, variables: Mapping[str, str]) -> None:
         """Redact the values of variables whose names suggest a secret."""
         for name, value in variables.items():
-            may_be_secret = _CONFIDENTIAL_KEY.search(name) and len(value) >= _MIN_LITERAL_SECRET_LENGTH
+            is_confidential = may_be_secret(name) and len(value) >= _MIN_LITERAL_SECRET_LENGTH
             # A path or a reference only says where the secret is.
-            if may_be_secret and value[0] not in "/$":
+            if is_confidential and value[0] not in "/$":
                 self.hide(name, value, name)
 
     def without_secrets(self, output: str) -> str:

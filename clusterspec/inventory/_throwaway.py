@@ -1,6 +1,7 @@
 """The `[throwaway]` inventory table. Field docstrings become the reference."""
 
-from collections.abc import Iterator, Mapping
+import json
+from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
 from ipaddress import IPv4Network
 from typing import Annotated, Any, Literal
@@ -106,6 +107,8 @@ class Throwaway(Table):
     manifests in a bootstrap folder"""
     skip: tuple[kinds.ObjectName, ...] = ()
     """objects to leave out, such as `"Kustomization flux-system/rook-ceph"`; `*` stands for any text"""
+    untested: tuple[kinds.Text, ...] = ()
+    """applications and shared objects whose changes may pass without a test, such as one that cannot run here"""
     patches: tuple[ThrowawayPatch, ...] = ()
     """changes to objects"""
     accept: tuple[kinds.ObjectName, ...] = ()
@@ -158,6 +161,12 @@ class Throwaway(Table):
     """the time for which every container must run without exiting"""
     max_restarts: RestartCount | None = None
     """the most restarts from which a container may recover without failing the run; default: they are only warnings"""
+
+    def advise_untested(self, names: Iterable[str]) -> str:
+        """Return the setting with which the changes of these applications pass without a test."""
+        return (
+            f"To do without a test, set in `[throwaway]`: `untested = {json.dumps([*self.untested, *names])}`"
+        )
 
 
 def _check_throwaway(throwaway: Throwaway | None) -> Iterator[Mistake]:

@@ -4,6 +4,7 @@ Exit status: 0 green, 1 red, 2 unknown, 3 refused. docs/nightly.md explains it.
 """
 
 import argparse
+import contextlib
 import sys
 from collections.abc import Callable
 from pathlib import Path
@@ -38,33 +39,31 @@ def main(
     """
     args = _parse_arguments(root, arguments)
     command.prepare_process()
+    stack = contextlib.ExitStack()
     try:
-        original_inventory = load(args.inventory)
-        inventory = with_fixed_context(original_inventory)
-        refuse_outside_its_lab(inventory)
-        provider = provide(inventory, ProviderOptions())
+        with command.record_startup_error(args, args.inventory, args.shard, args.run_dir):
+            original_inventory = load(args.inventory)
+            inventory = with_fixed_context(original_inventory)
+            refuse_outside_its_lab(inventory)
+            config = NightlyConfig(
+                inventory=inventory,
+                file=args.inventory.absolute(),
+                tier=args.tier,
+                out=args.run_dir.absolute(),
+                root=root,
+                provider=provide(inventory, ProviderOptions()),
+                confirmed=args.confirm_target,
+                shard=args.shard,
+                implicit_context=not original_inventory.names_cluster,
+            )
+            config = _schedules.configure(config, args.scenario, args.name, args.every)
+            stack.enter_context(trust_ca(inventory.cluster.ca_file))
     except UserError as problem:
         print(f"error: {problem}", file=sys.stderr)
         return Outcome.UNKNOWN
-    config = NightlyConfig(
-        inventory=inventory,
-        file=args.inventory.absolute(),
-        tier=args.tier,
-        out=args.run_dir.absolute(),
-        root=root,
-        provider=provider,
-        confirmed=args.confirm_target,
-        shard=args.shard,
-        implicit_context=not original_inventory.names_cluster,
-    )
     if not args.test_channels:
-        gitignore.create_ignored_folder(config.out)
-    try:
-        config = _schedules.configure(config, args.scenario, args.name, args.every)
-    except UserError as problem:
-        print(f"error: {problem}", file=sys.stderr)
-        return Outcome.UNKNOWN
-    with trust_ca(inventory.cluster.ca_file):
+        gitignore.create_ignored_folder(args.run_dir.absolute())
+    with stack:
         if args.gate:
             return gate.run(own_pins.configure_pins(config, making=False), args.gate).status
         return command.run(config, test=args.test_channels, first=args.first_heartbeat).status

@@ -48,10 +48,15 @@ def configure(
     return replace(
         config,
         inventory=replace(inventory, nightly=replace(inventory.nightly, workers=workers)),
-        out=config.out / "schedules" / name,
+        out=get_folder(config.out, name),
         schedule=name,
         selectors=tuple(selectors),
     )
+
+
+def get_folder(out: Path, name: str) -> Path:
+    """Return the folder of a schedule's runs."""
+    return out / "schedules" / name
 
 
 def check_name(name: str) -> str:

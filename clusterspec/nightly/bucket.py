@@ -56,12 +56,14 @@ def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
 
 
 def _repeats_previous_run(config: NightlyConfig, run_id: str) -> bool:
-    """Whether the previous run was on the same day and had the same verdicts and findings.
+    """Whether a run has no scenarios, or the previous one was on the same day and had the same verdicts and findings.
 
     Such a run gets no folder of its own, because nothing deletes old reports from the bucket.
     """
     target = config.inventory.cluster.name, config.file.stem
     match history.query_index(config.out, lambda index: index.runs(*target, limit=2)):
+        case [latest, *_] if latest.id == run_id and not latest.verdicts:
+            return True
         case [latest, previous] if latest.id == run_id:
             is_same_day = store.get_run_day(previous.id) == store.get_run_day(run_id)
             return is_same_day and (latest.verdicts, latest.findings) == (

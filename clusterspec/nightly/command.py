@@ -2,13 +2,15 @@
 
 # ruff: noqa: T201 - a command prints
 
+import argparse
+import contextlib
 import dataclasses
 import os
 import re
 import signal
 import sys
 import time
-from collections.abc import Callable, Iterable, Mapping, Sequence
+from collections.abc import Callable, Generator, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import FrameType
@@ -19,6 +21,8 @@ from clusterspec.nightly import _schedules, channels, night, own_pins, shards
 from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.probes import _login_backoff
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports.attempts import Attempt, recording_failure
 from clusterspec.runner.options import add_tools_to_path
 from clusterspec.state import permissions
 
@@ -63,6 +67,20 @@ def select_inventory(
     if len({file.stem for file in files}) < len(files):
         raise ValueError("--inventory: two files have the same name, and would share their saved runs")
     return files[file_index], shard, out / files[file_index].stem if len(files) > 1 else out
+
+
+@contextlib.contextmanager
+def record_startup_error(
+    args: argparse.Namespace, file: Path, shard: Shard | None, out: Path
+) -> Generator[None]:
+    """Record an error of the block, which reads the settings, as the newest result of this nightly run."""
+    if args.test_channels or args.first_heartbeat or (shard and shard.number):  # these save no run in `out`
+        yield
+        return
+    if args.scenario:
+        out = _schedules.get_folder(out, Path(args.name or _schedules.DEFAULT_NAME).name)
+    with recording_failure(Attempt(out.absolute(), file.stem, "clusterspec nightly", Redactor())):
+        yield
 
 
 def prepare_process() -> None:

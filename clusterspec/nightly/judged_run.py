@@ -1,15 +1,11 @@
 """Runs the scenarios of a nightly run with pytest, and derives the outcome from the saved results.
 
-The results are also compared with the pins file, so that a missing scenario is noticed. The first match decides:
-
-1. unknown: the saved run is unreliable (`blind`), or the required pins file is missing and no scenario failed.
-2. red: a scenario failed, or the run did not cover the expected scenarios.
-3. unknown: the run did not pass for another reason (`verdicts.red`), such as a scenario that is unknown or not run.
-4. green.
+Whatever only the nightly run knows, such as a missed deadline or a missing pins file, is added to the saved run. The
+outcome is then that run's verdict.
 """
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, replace
 from pathlib import Path
 
 from clusterspec import text
@@ -147,41 +143,38 @@ def evaluate_saved_run(
     ``blind`` lists reasons why the record is unreliable, and ``failed`` says whether pytest reported a failure.
     ``needs_pins`` is false for a run that creates the first pins file itself.
     """
+    run = replace(run, conclusion=None)  # an upgrade gate adds its own
+    verdicts, blind = evaluate_run(run), [*blind]
+    # The pins file is not enforced for a narrowed run, so missing scenarios would go unnoticed.
+    is_narrowed = run.selection not in {"", selection} and not run.is_attempt
+    narrowed = [f"The run was narrowed by more than its profile: {run.selection}."] if is_narrowed else []
+    if verdicts.red and not (run.finished or run.is_attempt):
+        blind.append("The run did not finish.")
+    if failed and not verdicts.red and not narrowed:
+        blind.append("pytest failed, although no verdict is red.")
+    missing_pins = [_NO_PINS_MESSAGE] if needs_pins and not (run.pins or run.is_attempt) else []
+    doubts = () if run.is_attempt and run.interrupted else (*blind, *missing_pins)
+    run = replace(run, doubts=(*run.doubts, *doubts), problems=(*run.problems, *narrowed))
     verdicts = evaluate_run(run)
-    causes = group_by_root_cause(run, verdicts)
     run_digest = build_digest(run, verdicts)
     ranked_causes = [entry.root for entry in (*run_digest.problems, *run_digest.unobserved) if entry.root]
-    coverage_errors = pins.compare(run, verdicts.results)[0] if run.pins else []
-    if run.selection not in {"", selection}:
-        # The pins file is not enforced for a narrowed run, so missing scenarios would go unnoticed.
-        coverage_errors.append(f"The run was narrowed by more than its profile: {run.selection}.")
-    blind = [*blind]
-    if verdicts.red and not run.finished:
-        blind.append("The run did not finish.")
-    if failed and not verdicts.red and not coverage_errors:
-        blind.append("pytest failed, although no verdict is red.")
-    missing_pins_errors = [_NO_PINS_MESSAGE] if needs_pins and not run.pins else []
-    # Missing pins could hide a failure, but cannot cast doubt on one that was observed.
-    unknown_reasons = [*blind, *(() if verdicts.counts[Verdict.FAIL] else missing_pins_errors)]
     reasons = (
-        *unknown_reasons,
+        # A doubt explains an unknown outcome, but not a failure that was observed.
+        *(() if verdicts.counts[Verdict.FAIL] else doubts),
         *map(summary.format_cause_line, ranked_causes),
-        *coverage_errors,
-        *list_run_reasons(verdicts, causes),
-        *missing_pins_errors,
+        *(pins.compare(run, verdicts.results)[0] if run.pins else ()),
+        *list_run_reasons(verdicts, group_by_root_cause(run, verdicts)),
     )
     return RunEvaluation(
-        _decide_outcome(verdicts, unknown_reasons, coverage_errors),
-        tuple(dict.fromkeys(reasons)),
-        run,
-        verdicts,
-        tuple(blind),
+        Outcome[verdicts.colour.upper()], tuple(dict.fromkeys(reasons)), run, verdicts, tuple(blind)
     )
 
 
-def _decide_outcome(verdicts: RunVerdicts, unknown_reasons: list[str], coverage_errors: list[str]) -> Outcome:
-    if unknown_reasons:
-        return Outcome.UNKNOWN
-    if verdicts.counts[Verdict.FAIL] or coverage_errors:
-        return Outcome.RED
-    return Outcome.UNKNOWN if verdicts.red else Outcome.GREEN
+def add_reasons(evaluation: RunEvaluation, reasons: Sequence[str]) -> RunEvaluation:
+    """Add reasons to an evaluation. For a green run, they become doubts, which make it unknown."""
+    new = [one for one in reasons if not any(one.rstrip(".") in known for known in evaluation.reasons)]
+    evaluation = replace(evaluation, reasons=(*evaluation.reasons, *new))
+    if not (new and evaluation.run and evaluation.outcome is Outcome.GREEN):
+        return evaluation
+    verdicts = evaluate_run(run := replace(evaluation.run, doubts=(*evaluation.run.doubts, *new)))
+    return replace(evaluation, outcome=Outcome[verdicts.colour.upper()], run=run, judged=verdicts)

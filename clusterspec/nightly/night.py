@@ -16,10 +16,12 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.nightly import _schedules, bucket, fault_injection, news, own_pins, session, shards
 from clusterspec.nightly._statuses import build_statuses
 from clusterspec.nightly.configuration import NightlyConfig, Refused
-from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, run_specification
+from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, add_reasons, run_specification
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.publication import publish_reports
-from clusterspec.reports import archive, store
+from clusterspec.redaction.redactor import Redactor
+from clusterspec.reports import archive, publish, store
+from clusterspec.reports.attempts import Attempt, describe_error
 
 FAULT_RUNS_DIR = "planted"
 """The subfolder for fault-injection runs, which keeps them out of the history."""
@@ -60,7 +62,10 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
     evaluation, fault = RunEvaluation(Outcome.UNKNOWN, ()), ""
     # `evaluation.reasons` explain the outcome of the whole run. A doubt also makes each passed scenario unknown.
     doubts: tuple[str, ...] = ()
+    attempt = begin_attempt(config)
     try:
+        # Its readers must not see the last result as the newest one if this process is killed.
+        _publish_run(config, attempt.folder.name)
         with _remove_lab_afterwards(config):
             with timer.phase("preflight"):
                 preflight_errors = config.preflight()
@@ -74,28 +79,56 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
                     # This doubt remains if the injection raises an exception.
                     doubts = ("The self-test with an injected fault did not finish.",)
                     fault, doubts = _run_fault_injection(config, evaluation, timer.seconds_left)
-                evaluation = _add_reasons(evaluation, doubts)
+                evaluation = add_reasons(evaluation, doubts)
             if not _describe_maintenance(config, timer):
                 pin_errors = own_pins.write_first_pins(config, evaluation, timer.seconds_left)
-                evaluation = _add_reasons(evaluation, pin_errors)
+                evaluation = add_reasons(evaluation, pin_errors)
         if evaluation.outcome is not Outcome.GREEN:  # preflight errors only help to explain another problem
-            evaluation = _add_reasons(evaluation, preflight_errors)
-        if evaluation.run is not None:
-            evaluation = _add_reasons(evaluation, _publish_run(config, evaluation.run.id))
-        _prune_runs(config)
+            evaluation = add_reasons(evaluation, preflight_errors)
     except Refused as refused:
         evaluation = RunEvaluation(Outcome.REFUSED, (str(refused),))
     except UserError as problem:
-        evaluation = _add_reasons(evaluation, (str(problem),))
+        evaluation = add_reasons(evaluation, (str(problem),))
     except KeyboardInterrupt as interrupt:
         if config.shard:  # report nothing: an evicted pod is restarted and reports then
             raise
-        evaluation = _add_reasons(
+        evaluation = add_reasons(
             evaluation, (f"The nightly run was interrupted: {str(interrupt) or 'Ctrl-C'}.",)
         )
     except Exception as error:  # noqa: BLE001 - every error must be reported to the user
-        evaluation = _add_reasons(evaluation, (f"The nightly run crashed: {type(error).__name__}: {error}",))
+        evaluation = add_reasons(evaluation, (f"The nightly run crashed: {type(error).__name__}: {error}",))
+    try:
+        evaluation = _save_and_publish(config, evaluation, attempt)
+    except (Exception, KeyboardInterrupt) as error:  # noqa: BLE001 - the outcome must still be reported
+        evaluation = add_reasons(evaluation, (f"The report was not published: {describe_error(error)}",))
     return _build_nightly_run(config, timer, evaluation, fault, doubt=doubts[0] if doubts else "")
+
+
+def _save_and_publish(config: NightlyConfig, evaluation: RunEvaluation, attempt: Attempt) -> RunEvaluation:
+    """Store the outcome in the saved run, and publish its reports. A failure to publish is stored too."""
+    if evaluation.run is None:
+        attempt.fail(next(iter(evaluation.reasons), "the run left no record"))
+        return add_reasons(evaluation, _publish_run(config, attempt.folder.name))
+    attempt.withdraw()
+    run = evaluation.run
+    is_changed = run != store.load(store.run_folder(config.out, run.id))
+    errors = publish.save_run(config.out, run, attempt.redactor) if is_changed else ()
+    evaluation = add_reasons(evaluation, (*errors, *_publish_run(config, run.id)))
+    if evaluation.run and evaluation.run != run:  # the destinations that work have a green report
+        publish.save_run(config.out, evaluation.run, attempt.redactor)
+        _publish_run(config, run.id)
+    _prune_runs(config)
+    return evaluation
+
+
+def begin_attempt(config: NightlyConfig) -> Attempt:
+    """Record that a nightly run has begun. The caller holds the lock."""
+    with contextlib.suppress(OSError):
+        (config.out / "runs").mkdir(exist_ok=True)
+    attempt = Attempt(config.out, config.file.stem, "clusterspec nightly", Redactor())
+    attempt.cluster = config.inventory.cluster.name
+    attempt.begin()
+    return attempt
 
 
 def _run_scenarios(config: NightlyConfig, timer: _PhaseTimer) -> RunEvaluation:
@@ -154,15 +187,6 @@ def _describe_maintenance(config: NightlyConfig, timer: _PhaseTimer) -> str:
     now, windows = time.time(), config.inventory.nightly.maintenance
     overlapping = [window for window in windows if window.touches(timer.started, now)]
     return str(max(overlapping, key=lambda window: window.end)) if overlapping else ""
-
-
-def _add_reasons(evaluation: RunEvaluation, reasons: tuple[str, ...]) -> RunEvaluation:
-    """Add reasons to an evaluation. Any reason turns a green outcome into unknown."""
-    outcome = Outcome.UNKNOWN if reasons and evaluation.outcome is Outcome.GREEN else evaluation.outcome
-    new_reasons = [
-        reason for reason in reasons if not any(reason.rstrip(".") in known for known in evaluation.reasons)
-    ]
-    return RunEvaluation(outcome, (*evaluation.reasons, *new_reasons), evaluation.run, evaluation.judged)
 
 
 def _run_fault_injection(

@@ -170,10 +170,8 @@ def _prepare_durations(config: NightlyConfig, shard: Shard) -> Path:
     shards_dir = _get_folder(config, shard).parent
     file, temporary = shards_dir / "durations.json", shards_dir / f"durations-{shard.number}.json"
     if not file.exists():
-        seconds: dict[str, float] = {}
-        with suppress(store.UnreadableRun):
-            last_run = store.load(next(iter(store.list_run_folders(config.out)), config.out))
-            seconds = {scenario.node: scenario.seconds for scenario in last_run.scenarios if scenario.seconds}
+        scenarios = next((run.scenarios for run in store.iter_tested_runs(config.out)), ())
+        seconds = {scenario.node: scenario.seconds for scenario in scenarios if scenario.seconds}
         atomic.write(temporary, json.dumps(seconds).encode())
         with suppress(FileExistsError):
             os.link(temporary, file)

@@ -5,7 +5,7 @@
 * Either of these, if an overloaded test host caused a timeout (see `overload`): *unknown*.
 * ``NotRun``: *not run*. A prerequisite is missing.
 * ``Unsupported``, ``LeftOut``, ``CannotDrill``: *unsupported*. The cluster or its inventory lacks something that
-  the scenario or restore test needs.
+  the scenario or restore test needs. In the user's own scenario, that is *not run* unless it is declared (`gaps`).
 * Any other exception, or a ``pytest.skip`` or ``pytest.xfail`` in a step: *unknown*. The test code has a bug.
 
 The failure of a planned scenario is reported as *planned*, unless the test code has a bug. For all other scenarios,
@@ -26,16 +26,9 @@ from clusterspec.drills.model import CannotDrill
 from clusterspec.inventory import LeftOut
 from clusterspec.probes.outcomes import CannotObserve, CleanupFailed
 from clusterspec.reports.model import Verdict
-from clusterspec.runner import overload, scenarios
+from clusterspec.runner import gaps, layout, overload, scenarios
+from clusterspec.runner.gaps import NotRun, Unsupported
 from clusterspec.text import first_line
-
-
-class NotRun(Exception):
-    """A prerequisite of a scenario is missing; the message names it."""
-
-
-class Unsupported(Exception):
-    """The target lacks something that a scenario needs; the message names it."""
 
 
 @dataclass(slots=True)
@@ -128,13 +121,21 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         raise NotRun(item.stash[NOT_RUN])
 
 
+def apply_origin(item: pytest.Item, error: BaseException) -> BaseException:
+    """Return the error that decides the verdict, which depends on whether the scenario is the user's own."""
+    if not gaps.is_undeclared(error):
+        return error
+    suite = layout.find_suite(item.config, item.path)
+    return NotRun(gaps.describe(error)) if suite and suite.own else error
+
+
 def record_outcome(item: pytest.Item, call: pytest.CallInfo[None], report: pytest.TestReport) -> Outcome:
     """Record the result of a scenario's setup, call or teardown, and make pytest's report match the verdict."""
     if call.when == "setup" or OUTCOME not in item.stash:
         item.stash[OUTCOME] = Outcome()
     outcome = item.stash[OUTCOME]
     error = call.excinfo.value if call.excinfo else None
-    outcome.add(call.when, error)
+    outcome.add(call.when, error and apply_origin(item, error))
     skipped = isinstance(error, pytest.skip.Exception | pytest.xfail.Exception)
     if call.when == "call" or error is not None:
         _set_report_outcome(item, report, outcome, skipped=skipped)
@@ -212,8 +213,4 @@ def pytest_report_teststatus(
 @pytest.fixture
 def unsupported() -> Callable[[str], NoReturn]:
     """``unsupported("the platform has no registry")`` ends the scenario as unsupported."""
-
-    def raise_unsupported(reason: str) -> NoReturn:
-        raise Unsupported(reason)
-
-    return raise_unsupported
+    return gaps.raise_unsupported

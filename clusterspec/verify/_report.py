@@ -1,20 +1,17 @@
-"""Formats the verdict of a verification, and makes its saved runs agree with that verdict.
+"""Formats the verdict of a verification, and stores it in its saved runs.
 
 A run is saved before the verdict is known. It lists each finding on its own, and knows nothing of the earlier
 problems that make a revert command unsafe.
 """
 
-import json
 from collections.abc import Collection, Iterator, Sequence
 from dataclasses import replace
 from pathlib import Path
 
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor, SecretFound
-from clusterspec.reports import codec, console, publish, store
-from clusterspec.reports._change_report import ChangeReport
-from clusterspec.reports.digest import DigestEntry
-from clusterspec.reports.model import Cause, Run
+from clusterspec.reports import console, publish, store
+from clusterspec.reports.model import Cause, Conclusion, Run
 from clusterspec.verify.verdict import Verification
 
 _MAX_VERDICT_LENGTH = 100
@@ -36,30 +33,24 @@ def format_verification(verification: Verification, style: console.Style) -> lis
     return [*report_lines, *remarks, *([""] if remarks else ()), *verdict_line]
 
 
-def update_reports(
-    verification: Verification, out: Path, run_ids: Sequence[str], redactor: Redactor
+def save_conclusion(
+    conclusion: Conclusion, out: Path, run_ids: Sequence[str], redactor: Redactor
 ) -> Iterator[str]:
-    """Remove the withheld revert commands from these runs, and put the verdict into the report of the last one.
+    """Store the conclusion in the last of these runs, and remove the withheld revert commands from all of them.
 
-    Yields a note for each file that could not be written.
+    The other runs then have the verdicts of their own scenarios. Yields a note for each file that could not be written.
     """
-    offered_reverts = {entry.cause.revert for entry in (*verification.problems, *verification.warnings)}
+    offered_reverts = {entry.cause.revert for entry in (*conclusion.problems, *conclusion.warnings)}
     for run_id in dict.fromkeys(run_ids):
         folder = store.run_folder(out, run_id)
         if not (folder / store.RUN_FILE).is_file():
             continue  # the run has a note that says why it was not saved
         try:
-            saved = store.load(folder)
-            run = _withhold_reverts(saved, offered_reverts)
-            if run != saved:
-                record = json.dumps(codec.to_json(run), ensure_ascii=False)
-                store.write(folder / store.RUN_FILE, record, redactor, list)
+            run = _withhold_reverts(store.load(folder), offered_reverts)
+            run = replace(run, conclusion=conclusion if run_id == run_ids[-1] else None)
+            yield from publish.save_run(out, run, redactor)
         except (store.UnreadableRun, OSError, SecretFound) as error:
             yield f"The report of run {run_id} was not updated; do not use its revert commands: {error}"
-            continue
-        change = _build_change_report(verification) if run_id == run_ids[-1] else None
-        if change or run != saved:
-            yield from publish.write_reports(out, folder, run, redactor, change=change)[0]
 
 
 def _withhold_reverts(run: Run, offered_reverts: Collection[str]) -> Run:
@@ -79,12 +70,3 @@ def _withhold_reverts(run: Run, offered_reverts: Collection[str]) -> Run:
         for scenario in run.scenarios
     )
     return replace(run, scenarios=tuple(scenarios))
-
-
-def _build_change_report(verification: Verification) -> ChangeReport:
-    older_causes = (*verification.still_there, *verification.unrelated)
-    remarks = replace(verification, still_there=(), unrelated=()).remarks()
-    return ChangeReport(
-        replace(verification, notes=(*verification.notes, *remarks)),
-        tuple(DigestEntry(replace(cause, revert=""), ()) for cause in older_causes),
-    )

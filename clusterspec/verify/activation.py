@@ -23,6 +23,7 @@ class Activation:
 
     def __init__(self, snapshot: Snapshot, fingerprint: Fingerprint) -> None:
         self._snapshot, self._pods = snapshot, snapshot.derived(PodIndex)
+        self._fingerprint = fingerprint
         self._users = defaultdict[Ref, list[Ref]](list)
         for ref, state in fingerprint.objects.items():
             for used in state.uses:
@@ -36,6 +37,15 @@ class Activation:
         return sorted(
             {user for source in sources for user in self._users[source] if user.kind in _WORKLOAD_KINDS}
         )
+
+    def find_served(self, change: Difference) -> list[Ref]:
+        """Return the workloads behind a Service, or those in a new Namespace."""
+        ref, objects = change.object, self._fingerprint.objects
+        if ref.kind == "Service" and ref in objects:
+            return sorted(used for used in objects[ref].uses if used.kind in _WORKLOAD_KINDS)
+        if ref.kind == "Namespace" and change.action == "added":
+            return sorted(one for one in objects if one.namespace == ref.name and one.kind in _WORKLOAD_KINDS)
+        return []
 
     def find_outdated_workload(self, change: Difference) -> Ref | None:
         """Return a workload whose pods still run with the version from before a change."""

@@ -12,6 +12,7 @@ from pathlib import Path
 
 from clusterspec.changes import Checkout, origin
 from clusterspec.changes.dependencies import CONTROLLER_KINDS
+from clusterspec.findings.ref import Ref
 from clusterspec.health.logs.sources import LogSource
 from clusterspec.health.settings.acceptance import Acceptance
 from clusterspec.redaction.redactor import Redactor, SecretFound
@@ -193,11 +194,18 @@ class CarryOver:
             objects = (
                 entry
                 if entry.is_blamed
-                else replace(entry, next_step=entry.next_step and "You have accepted this.")
+                else replace(entry, next_step=entry.next_step and "You have accepted this.", is_accepted=True)
                 for entry in objects
                 if entry.is_blamed or not entry.is_earlier
             )
-        return replace(coverage, objects=tuple(objects))
+        objects = (
+            replace(entry, is_accepted=True) if self._is_allowed_loss(entry.object) else entry
+            for entry in objects
+        )
+        return replace(coverage, objects=tuple(objects), accepts_unknown=self.accepts_changes)
+
+    def _is_allowed_loss(self, ref: Ref) -> bool:
+        return ref.kind == "PersistentVolumeClaim" and f"{ref.namespace}/{ref.name}" in self.allowed_losses
 
     @property
     def _runs(self) -> _rechecks.SavedRuns:

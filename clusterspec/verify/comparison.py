@@ -85,7 +85,7 @@ class Comparison:
     def of_repetition(cls, run: Run) -> Comparison:
         """Compare with a run whose scenarios are repeated. The change need not be visible in any object."""
         comparison = cls(BaselineRun(run, None), Fingerprint(run.started))
-        comparison.repeated = evaluate_run(run)
+        comparison.repeated = evaluate_run(replace(run, conclusion=None))
         return comparison
 
     @cached_property

@@ -6,6 +6,7 @@ from typing import Any, Literal
 
 from clusterspec import text
 from clusterspec.findings.ref import Ref
+from clusterspec.reports.model import Item, Verdict
 
 Level = Literal["not-run", "ready", "answered", "exercised"]
 LEVELS: tuple[Level, ...] = ("not-run", "ready", "answered", "exercised")
@@ -25,6 +26,8 @@ class ObjectCoverage:
         is_dormant: Whether no pod or Job has started with the new version.
         is_earlier: Whether only an earlier change has edited the object.
         is_blamed: Whether a reported problem is attributed to the object.
+        is_derived: Whether a controller has changed the object by itself, as when it renews a certificate.
+        is_accepted: Whether the user does without evidence for the object.
 
     """
 
@@ -36,6 +39,8 @@ class ObjectCoverage:
     is_dormant: bool = False
     is_earlier: bool = False
     is_blamed: bool = False
+    is_derived: bool = False
+    is_accepted: bool = False
 
     @property
     def strength(self) -> int:
@@ -49,11 +54,16 @@ class Coverage:
 
     `objects` is sorted weakest evidence first. `unknown_reason` says why the changed objects are unknown, or is "".
     `advice` is the end of several objects' next steps, and says how to run the scenarios that were left out.
+    `required` is the evidence that the user has asked for, and `remedy` says how to get it or to do without it.
+    `accepts_unknown` is whether the user does without knowing the changed objects.
     """
 
     objects: tuple[ObjectCoverage, ...] = ()
     unknown_reason: str = ""
     advice: str = ""
+    required: Level | None = None
+    remedy: str = ""
+    accepts_unknown: bool = False
 
     @property
     def untested_count(self) -> int:
@@ -75,6 +85,27 @@ class Coverage:
         return not self.unknown_reason and all(
             entry.strength >= LEVELS.index(level) for entry in self.objects
         )
+
+    def list_items(self) -> Iterator[Item]:
+        """Yield each object that needs evidence, with its verdict.
+
+        By default these are the objects of this change. An explicit requirement also applies to the earlier ones.
+        """
+        if self.unknown_reason:
+            verdict = Verdict.UNSUPPORTED if self.accepts_unknown else Verdict.NOT_RUN
+            yield Item("the changed objects", verdict, self.unknown_reason, self.remedy)
+        for entry in self.objects:
+            if not self.required and (entry.is_earlier or entry.is_derived):
+                continue
+            verdict = Verdict.UNSUPPORTED if entry.is_accepted else Verdict.NOT_RUN
+            if entry.strength >= LEVELS.index(self.required or "ready"):
+                verdict = Verdict.PASS
+            yield Item(entry.object, verdict, f"{entry.level}: {entry.detail}", entry.next_step)
+
+    @property
+    def untested(self) -> list[str]:
+        """The names of the items that prevent a green verdict."""
+        return [str(item.name) for item in self.list_items() if item.verdict.red]
 
     def to_json(self) -> dict[str, Any]:
         """Return the value of the JSON key ``coverage``."""

@@ -12,8 +12,8 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import Scenario, Verdict
 from clusterspec.verify import _batch, _outputs
-from clusterspec.verify._records import identify
-from clusterspec.verify.activation import BATCH_KINDS, Activation
+from clusterspec.verify._records import identify, is_derived
+from clusterspec.verify.activation import BATCH_KINDS, Activation, changes_behaviour
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.coverage import Coverage, ObjectCoverage
 from clusterspec.verify.observed import has_unread_secrets
@@ -69,7 +69,12 @@ def measure_coverage(
         entries |= {change.object: removal_assessor.assess_removal(change) for change in removals}
     _inherit_from_generated(entries, changes)
     edited = {identify(change.object) for change in current_changes}
-    objects = (replace(entry, is_earlier=identify(ref) not in edited) for ref, entry in entries.items())
+    # Helm's command writes Secrets too, but only when a person runs it.
+    derived = {change.object for change in changes if is_derived(change) and change.by != "helm"}
+    objects = (
+        replace(entry, is_earlier=identify(ref) not in edited, is_derived=ref in derived)
+        for ref, entry in entries.items()
+    )
     return Coverage(
         tuple(sorted(objects, key=lambda entry: (entry.strength, entry.object))), unknown_reason, advice
     )
@@ -109,14 +114,20 @@ class _CoverageAssessor:
         is_idle = ref.kind in CONTROLLER_KINDS and not self._activation.is_ready(ref)
         if not is_idle and (coverage := self._find_use(ref)):
             return coverage
+        return self._assess_unused(change, workloads, is_idle=is_idle)
+
+    def _assess_unused(
+        self, change: Difference, workloads: Sequence[Ref], *, is_idle: bool
+    ) -> ObjectCoverage:
+        ref, candidates = change.object, (*workloads, *self._activation.find_served(change))
         if self._activation.is_ready(ref):
             return ObjectCoverage(ref, "ready", "only became Ready", self._suggest_next_step(ref))
-        if ready_workload := next(filter(self._activation.is_ready, workloads), None):
+        if workload := next(filter(self._activation.is_ready, candidates), None):
+            next_step = self._suggest_next_step(ref if ref.kind == "Service" else workload)
+            return ObjectCoverage(ref, "ready", f"{workload} is Ready, but was not used", next_step)
+        if not changes_behaviour(change):
             return ObjectCoverage(
-                ref,
-                "ready",
-                f"{ready_workload} is Ready, but was not used",
-                self._suggest_next_step(ready_workload),
+                ref, "ready", "only a label or an annotation changed", self._suggest_next_step(ref)
             )
         detail = "has no Ready pod" if is_idle else "applied, but not seen in use since the change"
         return ObjectCoverage(ref, "not-run", detail, self._suggest_next_step(ref))

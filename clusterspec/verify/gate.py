@@ -11,12 +11,14 @@ from clusterspec import text
 from clusterspec.findings.slugs import format_reason
 from clusterspec.nightly import command, memory
 from clusterspec.nightly.configuration import NightlyConfig
-from clusterspec.nightly.judged_run import run_specification
+from clusterspec.nightly.judged_run import NewRunTracker, run_specification
+from clusterspec.nightly.night import begin_attempt
 from clusterspec.nightly.outcome import Outcome
-from clusterspec.reports import store
-from clusterspec.reports.digest import DigestEntry, build_digest
+from clusterspec.reports import publish, store
+from clusterspec.reports.attempts import Attempt, recording_failure
+from clusterspec.reports.digest import DigestEntry, build_digest_to_compare
 from clusterspec.reports.findings import extract_from_results
-from clusterspec.reports.model import Cause, Run, Verdict
+from clusterspec.reports.model import VERDICT_BY_COLOUR, Cause, Conclusion, Item, Run, Verdict
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
@@ -31,12 +33,24 @@ def run(config: NightlyConfig, step: str) -> command.CommandResult:
         return command.run(config)
 
     def run_locked() -> command.CommandResult:
-        with config.hold_lock():
+        with config.hold_lock(), recording_failure(begin_attempt(config)) as attempt:
+            tracker = NewRunTracker.now(config.out)
             outcome, reason = run_before_upgrade(config) if step == "before" else run_after_upgrade(config)
+            _store_outcome(attempt, tracker, outcome, reason)
         print(f"{config.inventory.cluster.name}: {text.sanitize_text(reason)}")  # noqa: T201 - a command prints
         return command.CommandResult(outcome, {"outcome": outcome.word, "reasons": [reason]})
 
     return command.run_with_error_handling(run_locked)
+
+
+def _store_outcome(attempt: Attempt, tracker: NewRunTracker, outcome: Outcome, reason: str) -> None:
+    try:
+        saved = tracker.load_new_run()
+    except store.UnreadableRun:
+        attempt.fail(reason)
+        return
+    item = Item("upgrade-gate", VERDICT_BY_COLOUR[outcome.word], reason)
+    publish.save_run(attempt.out, replace(saved, conclusion=Conclusion((item,), reason)), attempt.redactor)
 
 
 def run_before_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
@@ -65,7 +79,7 @@ def run_after_upgrade(config: NightlyConfig) -> tuple[Outcome, str]:
 def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
     """Compare the runs before (``then``) and after (``now``) an upgrade, and advise whether to keep it."""
     comparison, evaluation = Comparison.of_repetition(then), evaluate_run(now)
-    verification = verdict.compare(comparison, [build_digest(now, evaluation, by_fault=False)], now.scenarios)
+    verification = verdict.compare(comparison, [build_digest_to_compare(now)], now.scenarios)
     if verification.colour == "red":
         return Outcome.RED, f"undo the upgrade: {_describe_regressions(verification, comparison.must_pass)}"
     if not comparison.must_pass:
@@ -83,9 +97,9 @@ def evaluate_upgrade(then: Run, now: Run) -> tuple[Outcome, str]:
 def _run_profile(config: NightlyConfig) -> tuple[Run | None, str]:
     """Run the profile. Return the run if it finished, or else the reason why it did not."""
     missing = config.preflight()
-    evaluation = run_specification(config, config.inventory.nightly.deadline)
+    evaluation = run_specification(config, config.inventory.nightly.deadline, how=["--pending-verdict"])
     if evaluation.run and evaluation.run.finished and not evaluation.run.interrupted:
-        return evaluation.run, ""
+        return replace(evaluation.run, doubts=()), ""
     return None, next(iter((*evaluation.reasons, *missing)), "the run has no verdict")
 
 

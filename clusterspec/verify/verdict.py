@@ -1,7 +1,7 @@
 """Decides the result of ``clusterspec verify``: red (failed), green (passed) or unknown.
 
 Findings are compared with the baseline. Only a new problem or a failed command makes the result red. Green requires
-that the cluster has settled: all syncs and rollouts have finished.
+that the cluster has settled, and that each changed object has evidence (`Verification.require_evidence`).
 
 `compare` sorts the findings into new problems (red), undecided ones (unknown), and old or unrelated ones (only listed).
 `decide` calls it, and adds the responsible commits, the pending syncs and the coverage.
@@ -18,12 +18,12 @@ from clusterspec.findings.slugs import format_reason
 from clusterspec.reports import brief
 from clusterspec.reports.digest import Digest, DigestEntry
 from clusterspec.reports.findings import CHANGED_REASON, get_finding_key, is_among
-from clusterspec.reports.model import Cause, NotJudged, Scenario, Verdict
+from clusterspec.reports.model import VERDICT_BY_COLOUR, Cause, Conclusion, Item, NotJudged, Scenario, Verdict
 from clusterspec.reports.run_evaluation import evaluate_scenario
 from clusterspec.verify import _relevance, _resolution, applied, observed
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison
-from clusterspec.verify.coverage import Coverage, Level
+from clusterspec.verify.coverage import Coverage
 from clusterspec.verify.coverage_analysis import measure_coverage
 from clusterspec.verify.delivery import abbreviate_sha
 from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS, has_checked_host
@@ -81,20 +81,60 @@ class Verification(Digest):
             return f"{count}, {self.carried:,} still open" if self.carried else count
         if self.carried:
             return f"{text.pluralize(self.carried, 'problem')} still open"
-        if self.failed_command:
-            return self.failed_command
-        if self.colour == "green" or self.lacks_coverage:
+        if self.failed_command or self.lacks_coverage:
+            return self.failed_command or "the change is not tested"
+        if self.colour == "green":
             return "no new problem" if self.compared_with else "no problem"
         if not self.pending:
             return "no verdict"
         return "the commit has not been applied" if self.has_settled else "the cluster has not settled"
 
-    def require_coverage(self, level: Level | None) -> Verification:
-        """Make a green result unknown if a changed object has weaker evidence than ``level``."""
-        if level is None or self.colour != "green" or self.coverage.meets(level):
+    def require_evidence(self) -> Verification:
+        """Make a green result unknown if a changed object lacks the required evidence."""
+        if self.colour != "green" or not (untested := self.coverage.untested):
             return self
-        flaw = f"--require-coverage={level} is not met: {self.coverage.summary}"
+        coverage, names = self.coverage, text.join_with_and(untested, _NAMES_SHOWN)
+        if coverage.unknown_reason:
+            gap = coverage.unknown_reason
+        elif coverage.required is None:
+            gap = f"nothing is known to have used the change to {names}"
+        else:
+            gap = f"--require-coverage={coverage.required} is not met by {names}"
+        flaw = f"{gap[0].upper()}{gap[1:]}. {coverage.remedy}".strip()
         return replace(self, colour="unknown", flaws=(*self.flaws, flaw), lacks_coverage=True)
+
+    def list_items(self) -> Iterator[Item]:
+        """Yield each thing that needs evidence, with its verdict."""
+        return self.coverage.list_items()
+
+    def conclude(self, question: str = "change-causes-no-problem") -> Conclusion:
+        """Return the verdict as it is stored. ``question`` names the item for the change as a whole."""
+        verdict = Verdict.PASS if self.lacks_coverage else VERDICT_BY_COLOUR[self.colour]
+        problems = (
+            Item(entry.subject, verdict, replace(entry.cause, object="").statement, entry.cause.remediation)
+            for entry in self.problems
+        )
+        outcome = self.headline if self.problems else self.summary
+        whole = Item(
+            question, verdict, "no new problem" if self.lacks_coverage else "; ".join((outcome, *self.flaws))
+        )
+        remarks = replace(self, still_there=(), unrelated=()).remarks()
+        return Conclusion(
+            items=(whole, *problems, *self.list_items()),
+            headline=self.headline,
+            place=self.place,
+            problems=tuple(entry.store() for entry in self.problems),
+            unobserved=tuple(entry.store() for entry in self.unobserved),
+            flaws=self.flaws,
+            warnings=tuple(entry.store() for entry in self.warnings),
+            older=tuple(
+                DigestEntry(replace(cause, revert=""), ()).store()
+                for cause in (*self.still_there, *self.unrelated)
+            ),
+            gaps=self.gaps,
+            notes=(*self.notes, *remarks),
+            passes=self.passes,
+        )
 
     @property
     def summary(self) -> str:
@@ -261,9 +301,14 @@ def compare(
         entry for entry in new_entries if comparison.would_have_shown(entry.cause, entry.scenarios)
     )
     unobserved = [entry for digest in digests for entry in digest.unobserved]
+    unrun_journeys = {one.id for one in scenarios if one.is_custom and one.verdict is Verdict.NOT_RUN}
     # These may be regressions, but the results before or after the change are too incomplete to tell.
     undecided = (
-        *(entry for entry in unobserved if _casts_doubt_on_change(comparison, entry)),
+        *(
+            entry
+            for entry in unobserved
+            if _casts_doubt_on_change(comparison, entry) or not unrun_journeys.isdisjoint(entry.scenarios)
+        ),
         *(entry for entry in new_entries if entry not in new_problems),
         *_find_lost_results(comparison, scenarios, unobserved),
     )

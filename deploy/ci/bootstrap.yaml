@@ -52,7 +52,7 @@ jobs:
         working-directory: ${{ env.SUITE }}
         env:
           BASE: ${{ github.event.pull_request.base.sha }}
-        # Status 5 means that no application that can run has changed. The summary says what was not tested.
+        # Status 5 means that nothing deployed has changed. A change that cannot be tested gives 2.
         run: pytest -m bootstrap --target=throwaway --upgrade-from="$BASE" --run-dir="$RUNNER_TEMP/runs" || [ $? = 5 ]
       - name: Bootstrap the cluster from nothing
         if: github.event_name != 'pull_request'

@@ -25,11 +25,12 @@ jobs:
           : "${CLUSTERSPEC:?set this variable of the repository to where clusterspec is: git+URL@COMMIT, or a wheel}"
           python3 -I -m venv "$RUNNER_TEMP/clusterspec"
           "$RUNNER_TEMP/clusterspec/bin/pip" install --quiet "clusterspec @ $CLUSTERSPEC"
-      # The saved runs name the cluster's objects, and a pull request can read a cache. For a public repository,
-      # remove both steps of the cache, and give --run-dir a folder that the runner keeps.
+      # The saved runs name the cluster's objects, and a pull request can read a cache. For a public repository, they
+      # therefore stay on the runner, which must keep its tool cache: without an earlier run, the verdict is unknown.
       - uses: actions/cache/restore@v5
+        if: github.event.repository.private
         with:
-          path: ${{ runner.temp }}/runs
+          path: ${{ runner.tool_cache }}/clusterspec-runs/${{ github.repository }}
           key: verify-${{ github.run_id }}
           restore-keys: verify-
       - name: Verify the commit
@@ -37,11 +38,12 @@ jobs:
         env:
           CLUSTERSPEC_FORGE_TOKEN: ${{ github.token }}
           KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG }}
+          RUNS: ${{ runner.tool_cache }}/clusterspec-runs/${{ github.repository }}
         run: |
           "$RUNNER_TEMP/clusterspec/bin/clusterspec" verify --revision="$GITHUB_SHA" --commit-status \
-            --kubeconfig=<(printenv KUBECONFIG_CONTENT) --run-dir="$RUNNER_TEMP/runs"
+            --kubeconfig=<(printenv KUBECONFIG_CONTENT) --run-dir="$RUNS"
       - uses: actions/cache/save@v5
-        if: always()
+        if: always() && github.event.repository.private
         with:
-          path: ${{ runner.temp }}/runs
+          path: ${{ runner.tool_cache }}/clusterspec-runs/${{ github.repository }}
           key: verify-${{ github.run_id }}-${{ github.run_attempt }}

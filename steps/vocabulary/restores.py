@@ -168,10 +168,14 @@ def _record_comparison(
     """
     record(f"the {comparison.noun} of the copy", str(comparison))
     findings = comparison.findings(restore_test)
+    restore_test.compared += comparison.same
+    if comparison.same or comparison.losses:
+        return findings
     # A new Git server has no repository yet; its files and rows show whether it was restored.
-    is_unused_git_server = comparison.noun == "repositories" and not comparison.notes
-    if not (comparison.same or comparison.later or comparison.losses or is_unused_git_server):
-        reason = f"no {comparison.noun} were compared ({comparison})"
+    is_unused_git_server = comparison.noun == "repositories" and not (comparison.notes or comparison.later)
+    if not (is_unused_git_server and restore_test.compared):
+        advice = "Run the restore test again after the application has stored data and been backed up."
+        reason = f"no {comparison.noun} were compared ({comparison}). {advice}"
         raise CannotObserve(f"the restored {comparison.noun}", "the restore test", reason)
     return findings
 

@@ -18,6 +18,7 @@ from clusterspec.cli import main
 from clusterspec.provisioning.lab.artifacts import conda
 from clusterspec.verify import watch
 from tests import warm
+from tests.agreement import COLOURS, assert_agreement, read_colours
 from tests.apiserver.objects import READY, Namespace, crashing, k3s_node
 from tests.apiserver.server import ADMIN
 from tests.architecture.code import ROOT
@@ -46,6 +47,9 @@ def verify(server, tmp_path, monkeypatch, capfd):
         status = main(["verify", "--short", *map(str, options)])
         answer = json.loads(capfd.readouterr().out)
         assert answer["exit_status"] == status
+        assert answer.get("verdict", "unknown") == COLOURS.get(status, "unknown")
+        if (tmp_path / "reports/out/runs").is_dir():
+            assert set(read_colours(tmp_path / "reports/out").values()) == {COLOURS.get(status, "unknown")}
         return answer
 
     return run
@@ -55,9 +59,12 @@ def kubectl(*words):
     return "--", conda.programs("kubernetes") / "kubectl", "-n", "shop", *words
 
 
-def test_a_harmless_command_is_green_and_its_arguments_are_not_recorded(verify, tmp_path):
+def test_an_unused_change_is_unknown_until_accepted_and_its_arguments_are_not_recorded(verify, tmp_path):
     answer = verify(*kubectl("create", "secret", "generic", "login", f"--from-literal=password={CANARY}"))
-    assert (answer["verdict"], answer["problems"], answer["still_there"]) == ("green", [], [OLD])
+    assert (answer["verdict"], answer["problems"], answer["still_there"]) == ("unknown", [], [OLD])
+    assert answer["undecided"][0]["message"].endswith("accept it with `clusterspec verify --accept-changes`")
+    assert verify("--accept-changes")["verdict"] == "green"
+    assert_agreement(tmp_path / "reports/out", "green")
     saved = [file for file in tmp_path.rglob("*") if file.is_file()]
     assert any(b"-- kubectl" in file.read_bytes() for file in saved)
     assert not any(CANARY.encode() in file.read_bytes() for file in saved)
@@ -168,6 +175,7 @@ def test_example_workflow_reaches_the_cluster_and_posts_commit_statuses(server, 
         environment = {
             "PATH": os.environ["PATH"],
             "RUNNER_TEMP": str(tmp_path),
+            "RUNS": str(tmp_path / "runs"),
             "GITHUB_SHA": "a" * 40,
             "GITHUB_SERVER_URL": address,
             "GITHUB_REPOSITORY": "ops/cluster",
@@ -247,3 +255,39 @@ def test_with_an_inventory_only_scenarios_affected_by_the_change_run(server, tmp
     assert first["verdict"] == "red", "no run has had this scenario"
     second, _ = verified("second=1")
     assert (second["verdict"], len(second["still_there"])) == ("green", 2)
+
+
+@pytest.mark.parametrize("ending", ["kill -KILL $PPID", "exit 1"])
+def test_a_killed_verification_or_a_failed_command_leaves_no_green_baseline(server, tmp_path, ending):
+    Namespace(server, f"healthy-{len(ending)}").workload("web", READY, observedGeneration=1)
+    options = [
+        f"--namespace=healthy-{len(ending)}",
+        f"--kubeconfig={server.kubeconfig}",
+        f"--run-dir={tmp_path}",
+    ]
+    assert main(["check", *options]) == 0
+    assert_agreement(tmp_path, "green")
+    command = [
+        *suites.get_python_command(),
+        "-m",
+        "clusterspec",
+        "verify",
+        *options,
+        "--",
+        "sh",
+        "-c",
+        ending,
+    ]
+    status = subprocess.run(command, cwd=tmp_path, capture_output=True, check=False).returncode
+    assert status in {1, -9}
+    assert_agreement(tmp_path, COLOURS.get(status, "unknown"))
+
+
+@pytest.mark.parametrize("command", ["check", "verify"])
+def test_a_command_that_cannot_start_leaves_no_green_result(server, tmp_path, command):
+    Namespace(server, command).workload("web", READY, observedGeneration=1)
+    options = [f"--namespace={command}", f"--run-dir={tmp_path}"]
+    assert main(["check", *options, f"--kubeconfig={server.kubeconfig}"]) == 0
+    assert main([command, *options, f"--kubeconfig={tmp_path / 'absent'}"]) == 4
+    assert_agreement(tmp_path, "unknown")
+    assert "absent" in (tmp_path / "index.html").read_text()

@@ -172,7 +172,7 @@ def test_an_existing_cluster_is_not_disrupted_without_confirmation(suite: Suite)
 @pytest.mark.parametrize(
     ("name", "harmless"), [("disruptive", "-m conformance"), ("bootstrap", "--target=throwaway")]
 )
-def test_a_refused_run_suggests_the_harmless_option_first_and_keeps_the_last_report(
+def test_a_refused_run_suggests_the_harmless_option_first_and_replaces_the_last_report(
     suite: Suite, name: str, harmless: str
 ) -> None:
     suite.add("water/kettle", profile(name, "It is cooled"))
@@ -180,8 +180,8 @@ def test_a_refused_run_suggests_the_harmless_option_first_and_keeps_the_last_rep
     suite.write("reports/out/index.html", "the last report")
     result = suite.run()
     result.stderr.fnmatch_lines([f"  to do: *{harmless}*", "  or: *--confirm-target=fake"], consecutive=True)
-    assert (suite.root / "reports/out/index.html").read_text() == "the last report"
-    assert not [*suite.root.glob("reports/out/runs/*"), *suite.root.glob("reports/out/results.json")]
+    assert "--confirm-target=fake" in (suite.root / "reports/out/index.html").read_text()
+    assert (suite.results()["verdict"], suite.results()["scenarios"]) == ("unknown", [])
     assert " left" not in result.stdout.str()
 
 

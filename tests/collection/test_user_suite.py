@@ -72,9 +72,7 @@ def test_each_mistake_is_printed_once(own: Suite) -> None:
     assert [" ".join(output.split()).count(message) for message in messages] == [1] * len(messages), output
 
 
-def test_browser_scenario_is_unsupported_without_certutil(
-    own: Suite, monkeypatch: pytest.MonkeyPatch
-) -> None:
+def test_browser_scenario_is_not_run_without_certutil(own: Suite, monkeypatch: pytest.MonkeyPatch) -> None:
     own.write("inventory.toml", EXISTING.replace("[cluster]", '[cluster]\nca_file = "ca.pem"'))
     own.write("ca.pem", "")
     monkeypatch.setattr(options, "trust_ca", nullcontext)
@@ -82,7 +80,7 @@ def test_browser_scenario_is_unsupported_without_certutil(
     monkeypatch.setattr(shutil, "which", lambda name, **_: None if name == "certutil" else name)
     own.run("features")
     (scenario,) = own.record()["scenarios"]
-    assert (scenario["verdict"], scenario["reason"][:25]) == ("unsupported", "certutil is not installed")
+    assert (scenario["verdict"], scenario["reason"][:25]) == ("not-run", "certutil is not installed")
 
 
 @pytest.mark.parametrize("depth", [90, 110])

@@ -107,10 +107,6 @@ class Comparison:
                     sanitize_text(f"in {copy_description}, {'; '.join(self.doubts)}"),
                 )
             )
-        elif not (self.same or self.losses):
-            message = f"no {self.noun} of {copy_description} were compared: none existed before the backup"
-            advice = "Run the restore test again after the application has stored data and been backed up."
-            findings.append(Finding.of(rules.NOT_COMPARED, backup_ref, message, remediation=advice))
         return findings
 
 

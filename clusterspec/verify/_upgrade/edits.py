@@ -14,9 +14,9 @@ from clusterspec._throwaway.kustomize_patches import NAME_HASH
 from clusterspec.changes import FieldChange
 from clusterspec.health.snapshots import free_text
 from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.redaction.names import is_secret as names_secret
 from clusterspec.repository.reading import argo
 
-_SECRET_SETTING = re.compile(rf"(?i)(?:{free_text.SECRET_KEYWORDS}|key|salt)s?\]?(?:\.value)?$")
 _SECRET_KINDS = ("Secret ", "SealedSecret ")
 _VERSION_FIELD = re.compile(r"(?:^chart version|\b(?:image|imageName|image\.tag|ref\.tag))$")
 _CHART_VERSION = "chart version"
@@ -96,9 +96,7 @@ def list_edits(old: Manifests, new: Manifests) -> Iterator[Edit]:
             continue
         before = old[former_names[name]]
         for path in (path for path in {**after, **before} if before.get(path) != after.get(path)):
-            is_secret = (name.startswith(_SECRET_KINDS) and "metadata" not in path) or _SECRET_SETTING.search(
-                path
-            )
+            is_secret = (name.startswith(_SECRET_KINDS) and "metadata" not in path) or names_secret(path)
             yield Edit(
                 name, _describe_field(path, before.get(path), after.get(path), is_secret=bool(is_secret))
             )

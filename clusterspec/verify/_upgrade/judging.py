@@ -9,8 +9,9 @@ from clusterspec._throwaway.revisions import KEEPS_DATA, Revisions
 from clusterspec.changes.data_risks import DATA_LOCATION_CHANGED, VOLUME_DELETED, VOLUME_RETAINED
 from clusterspec.findings.finding import Finding
 from clusterspec.health.settings.acceptance import Acceptance
+from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.reports.causes import finding_to_cause
-from clusterspec.reports.digest import Digest, DigestEntry, build_digest
+from clusterspec.reports.digest import Digest, DigestEntry, build_digest, build_digest_to_compare
 from clusterspec.reports.model import CHECK, HEALTH, NotJudged, Run, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.runner.scenario_dependencies import ScenarioDependencies
@@ -18,8 +19,9 @@ from clusterspec.steps.vocabulary._throwaway_rules import DATA_ABANDONED, MARKER
 from clusterspec.verify import _faults, applied, data_changes, verdict
 from clusterspec.verify._faults import AttributedEntry
 from clusterspec.verify._upgrade.parts import Parts
-from clusterspec.verify._upgrade.result import NOTHING_TO_TEST, Result, Row
+from clusterspec.verify._upgrade.result import NOTHING_CHANGED, Result, Row
 from clusterspec.verify._upgrade.rollout import Evidence
+from clusterspec.verify._upgrade.untested import list_untested
 from clusterspec.verify.revision import GitHistory
 
 _PVC = "PersistentVolumeClaim"
@@ -36,9 +38,20 @@ _EXERCISE = "Check it yourself, or add a feature that uses it."
 
 
 class Judge:
-    """Builds the `Result` of a run. `untested` has the objects whose state says nothing about the repository."""
+    """Builds the `Result` of a run. `untested` has the objects whose state says nothing about the repository.
 
-    def __init__(self, revisions: Revisions, cluster: str, accepted: Sequence[Acceptance]) -> None:
+    A placeholder has run instead of those in `replaced`.
+    """
+
+    def __init__(
+        self,
+        revisions: Revisions,
+        cluster: str,
+        accepted: Sequence[Acceptance],
+        settings: Throwaway | None = None,
+    ) -> None:
+        self._settings = settings or Throwaway()
+        self.replaced: set[str] = set()
         self.parts, self._revisions, self._accepted = Parts(revisions), revisions, accepted
         self.untested: set[str] = set()
         self._place = f"{cluster}, from {revisions.name}"
@@ -46,19 +59,22 @@ class Judge:
     def judge_files(self) -> Result:
         """Return the verdict on a change for which no cluster was created."""
         revisions = self._revisions
-        empty = Result("", NOTHING_TO_TEST, (), (), (), (), (), (), (), (), "", compared_with=revisions.name)
+        empty = Result("", "green", (), (), (), (), (), (), (), (), "", compared_with=revisions.name)
         if revisions.obstacle:
             why = "the earlier revision cannot be deployed"
             return self._complete(replace(empty, colour="unknown", why=why, flaws=(revisions.obstacle,)))
         if (result := self._complete(empty)).problems:
             return result
-        if revisions.files and not result.rows:
+        if result.rows:
+            return result
+        if revisions.files:
             gap = NotJudged(1, text.join_with_and(revisions.files, 8), "no deployed object changes")
             result = replace(result, gaps=(gap,))
-        return replace(result, why="nothing to test, so no cluster was created")
+        return replace(result, why=NOTHING_CHANGED)
 
     def judge_bootstrap(self, run: Run, failure: str = "") -> Result:
         """Return the verdict of a run that has upgraded nothing: it only adds applications, or has the `failure`."""
+        run = replace(run, conclusion=None)
         result = _convert(build_digest(run, evaluate_run(run)), Digest)
         if not failure:
             return self._complete(result)
@@ -85,11 +101,7 @@ class Judge:
         verification = verdict.decide(
             verdict.Evidence(
                 observation,
-                [
-                    build_digest(one, evaluate_run(one), by_fault=False)
-                    for one in (health, run)
-                    if one.scenarios
-                ],
+                [build_digest_to_compare(one) for one in (health, run) if one.scenarios],
                 (*observation.scenarios, *run.scenarios),
                 history,
                 starts=ScenarioDependencies(
@@ -190,7 +202,19 @@ class Judge:
                 continue
             elif entry.cause.object not in self.untested:
                 (warnings if is_warning else problems).append(entry)
+        untested = {
+            item.name: item
+            for item in list_untested(
+                self._revisions, self.parts, self._settings, self.replaced, result.coverage
+            )
+        }
         rows = tuple(self._build_row(part, result, problems, volumes, passed) for part in self.parts.names)
+        rows = tuple(
+            row._replace(result="not tested", detail=untested[row.name].evidence)
+            if row.result == "green" and row.name in untested
+            else row
+            for row in rows
+        )
         problems, warnings = _faults.merge_by_fault(problems, warnings)
         red = {part for entry in problems for part in entry.objects}
         coverage = tuple(
@@ -215,6 +239,7 @@ class Judge:
             ),
             coverage=replace(result.coverage, objects=coverage),
             rows=rows,
+            untested=tuple(untested.values()),
         )
 
     def _attribute(self, entry: DigestEntry) -> AttributedEntry:

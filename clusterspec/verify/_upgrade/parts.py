@@ -113,6 +113,14 @@ class Parts:
                     Edit(change.object, field) for field in fields if field.path or field.action != "changed"
                 )
 
+    def list_edited(self, part: str) -> set[str]:
+        """Return the objects of a part whose manifests differ."""
+        return {edit.object for edit in edits.list_edits(self._old.get(part, {}), self._new.get(part, {}))}
+
+    def is_deleted(self, name: str) -> bool:
+        """Whether the upgrade has deleted an object."""
+        return self.evidence is not None and name not in self.evidence.observation.comparison.now.objects
+
     def describe_versions(self, part: str) -> tuple[str, str]:
         """Return the version of a part in each revision; "" if it has none."""
         return edits.describe_versions(self._old.get(part, {}), self._new.get(part, {}))

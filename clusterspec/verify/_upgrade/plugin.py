@@ -9,6 +9,7 @@ import contextlib
 import os
 from collections.abc import Generator, Iterator
 from dataclasses import replace
+from datetime import UTC, datetime
 from functools import cached_property, partial
 from pathlib import Path
 from typing import Any
@@ -29,29 +30,28 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.provider import ProviderOptions
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import codec, console
-from clusterspec.reports.model import NotJudged, Run, Scenario, Verdict
+from clusterspec.reports import codec, console, publish
+from clusterspec.reports.model import VERDICT_BY_COLOUR, NotJudged, Run, Scenario, Verdict
 from clusterspec.runner import expectations, layout, options, scenarios
 from clusterspec.runner.progress import print_progress, report_wait
 from clusterspec.runner.redactor import get_redactor
 from clusterspec.runner.verdicts import NOT_RUN
-from clusterspec.text import first_line, pluralize
+from clusterspec.text import first_line, format_timestamp, pluralize
 from clusterspec.verify import _report
 from clusterspec.verify._upgrade.judging import Judge
-from clusterspec.verify._upgrade.result import NOTHING_TO_TEST, Result
+from clusterspec.verify._upgrade.result import NOTHING_CHANGED, QUESTION, Result
 from clusterspec.verify._upgrade.rollout import Evidence, Rollout
 
 SCENARIO = Scenario(
-    "upgrade-causes-no-problem",
+    QUESTION,
     "An upgrade keeps the applications working, and keeps their data",
     "The upgrade causes no new problem",
     chapter="bootstrap",
     tags=("bootstrap",),
 )
-"""Holds the verdict in the run's record, so that `junit.xml` and `results.json` agree with it."""
+"""Holds the verdict among the run's scenarios, for the history and for pytest's own output."""
 NOT_UP = "the earlier revision did not come up"
-_EXIT_STATUSES = {"green": 0, "red": 1, "unknown": 2, NOTHING_TO_TEST: 5}
-_VERDICTS = {"green": Verdict.PASS, "red": Verdict.FAIL, "unknown": Verdict.UNKNOWN}
+_EXIT_STATUSES = {"green": 0, "red": 1, "unknown": 2}
 _NOT_UP_ADVICE = "To test the working tree alone, use --changed-since instead of --upgrade-from."
 
 
@@ -86,7 +86,13 @@ class UpgradeRun:
         if (revisions := self._revisions) is None:
             raise RuntimeError("the upgrade has not been planned")
         inventory = options.get_inventory(self._config)
-        return Judge(revisions, inventory.cluster.name, inventory.accepted)
+        return Judge(revisions, inventory.cluster.name, inventory.accepted, inventory.throwaway)
+
+    @pytest.hookimpl(trylast=True)
+    def pytest_sessionstart(self) -> None:
+        """Keep the run unknown until it has the verdict on the upgrade."""
+        if recording := self._recording:
+            recording.awaits_conclusion = True
 
     @pytest.hookimpl(specname="pytest_runtestloop")
     def pytest_before_scenarios(self, session: pytest.Session) -> None:
@@ -162,7 +168,8 @@ class UpgradeRun:
 
     def _evaluate(self, evidence: Evidence, run: Run, *, has_results: bool = False) -> Result:
         workspace = _throwaway.get_session(self._config).workspace
-        self._judge.untested = {*restrictions.read(workspace).not_tested}
+        enforced = restrictions.read(workspace)
+        self._judge.untested, self._judge.replaced = {*enforced.not_tested}, {*enforced.replaced}
         own = [scenario for scenario in run.scenarios if scenario.is_custom and has_results]
         excluded = {
             scenario.id: "it also fails at the earlier revision"
@@ -197,7 +204,8 @@ class UpgradeRun:
         if self._result is None:
             run = recorder.redacted()
             self._result = self._judge.judge_bootstrap(replace(run, finished=run.started), self._failure)
-        result, verdict = self._result, _VERDICTS[self._result.colour]
+        self._result = result = self._result.require_evidence()
+        verdict = VERDICT_BY_COLOUR[result.colour]
         reason = "" if verdict is Verdict.PASS else result.summary
         causes = tuple(entry.cause for entry in result.problems)
         recorder.scenario_finished(replace(SCENARIO, verdict=verdict, reason=reason, diagnosis=causes))
@@ -225,7 +233,7 @@ class UpgradeRun:
         yield
         revisions, recording, redactor = self._revisions, self._recording, get_redactor(self._config)
         if revisions and revisions.later is None:
-            self._result = self._judge.judge_files()
+            self._result = self._judge.judge_files().require_evidence()
         if (result := self._result) is None:
             return
         if recording and recording.recorder:
@@ -233,13 +241,20 @@ class UpgradeRun:
             flaws = tuple(dict.fromkeys((*result.flaws, *run.problems)))
             notes = (*run.notes, *([_NOT_UP_ADVICE] if result.why == NOT_UP else ()))
             colour = "unknown" if flaws and result.colour == "green" else result.colour
-            result = _redact(replace(result, flaws=flaws, notes=notes, colour=colour), redactor)
-            unwritten = _report.update_reports(result, recording.recorder.out, [run.id], redactor)
+            lacks_coverage = result.lacks_coverage and not run.problems
+            result = replace(result, flaws=flaws, notes=notes, colour=colour, lacks_coverage=lacks_coverage)
+            result = _redact(result, redactor)
+            unwritten = _report.save_conclusion(
+                result.conclude(QUESTION), recording.recorder.out, [run.id], redactor
+            )
             result = replace(result, notes=(*result.notes, *unwritten))
             recording.format_verdict = partial(_report.format_verification, result)
         else:
             self._result = result = _redact(result, redactor)
-        session.exitstatus = _EXIT_STATUSES[result.colour]
+            self._save_without_cluster(result)
+        session.exitstatus = _EXIT_STATUSES[result.conclude().verdict.colour]
+        if result.why == NOTHING_CHANGED:
+            session.exitstatus = pytest.ExitCode.NO_TESTS_COLLECTED
         if file := os.environ.get("GITHUB_STEP_SUMMARY"):
             try:
                 with Path(file).open("a", encoding="utf-8") as summary:
@@ -247,11 +262,27 @@ class UpgradeRun:
             except OSError as error:
                 print_progress(self._config, f"the summary was not written to {file}: {error.strerror}")
 
+    def _save_without_cluster(self, result: Result) -> None:
+        config, settings = self._config, options.get_settings(self._config)
+        now = format_timestamp(datetime.now(UTC))
+        run = Run(
+            settings.run_id,
+            options.get_inventory(config).cluster.name,
+            settings.inventory.stem,
+            now,
+            provider=_throwaway.NAME,
+            command=options.format_command_line(config),
+            finished=now,
+            conclusion=result.conclude(QUESTION),
+        )
+        for problem in publish.save_run(settings.out, run, get_redactor(config)):
+            print_progress(config, problem)
+
     def pytest_terminal_summary(self, terminalreporter: Any) -> None:
-        """Print the verdict of a run without a cluster, which has no record."""
+        """Print the verdict of a run without a cluster."""
         if (result := self._result) and self._revisions and self._revisions.later is None:
             lines = _report.format_verification(result, console.Style(colours=terminalreporter.hasmarkup))
-            for line in lines[:-1] if result.colour == NOTHING_TO_TEST else lines:
+            for line in lines:
                 terminalreporter.write_line(line)
 
 

@@ -2,17 +2,19 @@
 
 import re
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import NamedTuple
 
 from clusterspec import text
 from clusterspec.nightly.messages import wrap_in_code_fence
 from clusterspec.reports import console
+from clusterspec.reports.model import Item, Verdict
 from clusterspec.verify.verdict import Verification
 
-NOTHING_TO_TEST = "yellow"
-"""The colour of a change that affects no application that can run."""
+QUESTION = "upgrade-causes-no-problem"
+NOTHING_CHANGED = "no deployed object has changed, so no cluster was created"
 _ENTRIES_SHOWN = 10
+_TESTED = frozenset({"green", "removed"})
 
 
 class Row(NamedTuple):
@@ -40,6 +42,19 @@ class Result(Verification):
 
     rows: tuple[Row, ...] = ()
     why: str = ""
+    untested: tuple[Item, ...] = ()
+
+    def require_evidence(self) -> Result:
+        """Make a green result unknown if a changed application has no evidence, and the user has not accepted that."""
+        if self.colour != "green" or not (gaps := [item for item in self.untested if item.verdict.red]):
+            return self
+        flaws = (f"{item.name} is not tested: {item.evidence}. {item.next_step}" for item in gaps)
+        return replace(self, colour="unknown", flaws=(*self.flaws, *flaws), lacks_coverage=True)
+
+    def list_items(self) -> Iterator[Item]:
+        """Yield the evidence for each application. Its problems are items of their own."""
+        yield from (Item(row.name, Verdict.PASS, row.outcome) for row in self.rows if row.result in _TESTED)
+        yield from self.untested
 
     @property
     def headline(self) -> str:
@@ -53,7 +68,7 @@ class Result(Verification):
 
     def format_markdown(self) -> str:
         """Return the summary for a pull request's check."""
-        verdict = self.headline if self.colour == NOTHING_TO_TEST else f"{self.colour}: {self.headline}"
+        verdict = f"{self.colour}: {self.headline}"
         lines = [f"### {_escape(verdict)}", "", _escape(self.place), ""]
         if self.rows:
             lines += ["| application | before | after | result |", "|---|---|---|---|"]

@@ -11,7 +11,7 @@ from clusterspec._throwaway.selection import Request
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
 from clusterspec.verify._upgrade.judging import Judge
-from clusterspec.verify._upgrade.result import NOTHING_TO_TEST
+from clusterspec.verify._upgrade.result import NOTHING_CHANGED
 from tests.integration.throwaway.repositories import (
     URL,
     index_objects,
@@ -72,9 +72,9 @@ def list_images(plan):
     return sorted(obj.get("spec", "template", "spec", "containers")[0]["image"] for obj in deployments)
 
 
-def judge_files(revisions):
+def judge_files(revisions, **settings):
     assert revisions.later is None
-    return Judge(revisions, "home", ()).judge_files()
+    return Judge(revisions, "home", (), Throwaway(**settings)).judge_files().require_evidence()
 
 
 def test_uncommitted_change_deploys_only_its_application_in_both_versions(pull_request):
@@ -141,15 +141,69 @@ def test_setting_for_a_new_object_does_not_fail_the_earlier_revision(pull_reques
 
 def test_change_to_documentation_needs_no_cluster_and_names_the_file(pull_request):
     result = judge_files(pull_request.plan({"README.md": "Hello"}))
-    assert result.colour == NOTHING_TO_TEST
+    assert (result.colour, result.why) == ("green", NOTHING_CHANGED)
     assert "not checked: README.md: no deployed object changes" in result.format_markdown()
 
 
 def test_removed_application_lists_the_volumes_that_are_deleted(pull_request):
     pull_request.remove("blog")
     result = judge_files(pull_request.plan())
-    assert (result.colour, result.problems) == (NOTHING_TO_TEST, ())
+    assert (result.colour, result.why, result.problems) == ("green", "", ())
     assert [*map(str, result.rows)] == ["blog, blog:1: removed (deletes PersistentVolumeClaim apps/blog)"]
+
+
+def build_tunnel(tag):
+    return build_application("tunnel", image=f"cloudflare/cloudflared:{tag}")
+
+
+def build_secret(version):
+    sops = SOPS | {"lastmodified": f"2026-01-0{version}T00:00:00Z"}
+    return {
+        "apps/wiki/secret.yaml": manifest("Secret", "wiki", stringData={"password": encrypted()}, sops=sops)
+    }
+
+
+def build_sealed_secret(version):
+    spec = {"encryptedData": {"password": f"AgB{version}"}}
+    sealed = manifest("SealedSecret", "wiki", spec=spec) | {"apiVersion": "bitnami.com/v1alpha1"}
+    return {"apps/wiki/sealed.yaml": sealed}
+
+
+@pytest.mark.parametrize(
+    ("build", "part", "settings", "colour"),
+    [
+        (build_tunnel, "tunnel", {}, "unknown"),
+        (build_tunnel, "tunnel", {"untested": ("wiki",), "skip": ("Service apps/tunnel",)}, "unknown"),
+        (build_tunnel, "tunnel", {"untested": ("tunnel",)}, "green"),
+        (build_tunnel, "tunnel", {"skip": ("Deployment apps/tunnel",)}, "green"),
+        (build_tunnel, "tunnel", {"skip": ("Kustomization flux-system/tunnel",)}, "green"),
+        (build_secret, "wiki", {}, "unknown"),
+        (build_secret, "wiki", {"untested": ("wiki",)}, "green"),
+        (build_sealed_secret, "wiki", {}, "unknown"),
+    ],
+)
+def test_change_that_cannot_be_tested_is_unknown_unless_it_is_skipped_by_name(
+    pull_request, build, part, settings, colour
+):
+    pull_request.commit(build(1))
+    result = judge_files(pull_request.plan(build(2), **settings), **settings)
+    assert (result.colour, result.conclude().verdict.colour, result.why) == (colour, colour, "")
+    assert [(row.name, row.result) for row in result.rows] == [(part, "not tested")]
+    assert (f'"{part}"]`' in "".join(result.flaws)) is (colour == "unknown")
+
+
+def test_untestable_changes_beside_a_tested_one_are_listed(pull_request):
+    pull_request.commit(build_tunnel(1) | build_secret(1))
+    revisions = pull_request.plan(build_tunnel(2) | build_secret(2) | build_application("blog", 2))
+    assert (revisions.later.selection.requested, sorted(revisions.untested)) == (
+        ("blog",),
+        ["tunnel", "wiki"],
+    )
+
+
+def test_encrypted_file_that_is_not_deployed_is_no_change(pull_request):
+    (secret,) = build_secret(1).values()
+    assert judge_files(pull_request.plan({"talos/secrets.yaml": secret})).why == NOTHING_CHANGED
 
 
 def test_folder_that_no_longer_renders_is_red_and_not_taken_for_a_removal(pull_request):

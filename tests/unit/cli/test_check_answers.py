@@ -202,7 +202,10 @@ def test_reference_check_is_unsupported_if_secrets_cannot_be_read(check):
     assert (status, scenario["verdict"]) == (0, "unsupported")
     assert ["Secret wiki/login"] in [gap["names"] for gap in scenario["not_judged"]]
     jsonschema.validate(
-        {key: answer[key] for key in json.loads(results.SCHEMA_FILE.read_text())["properties"]},
+        {
+            key: answer[key]
+            for key in answer.keys() & json.loads(results.SCHEMA_FILE.read_text())["properties"]
+        },
         json.loads(results.SCHEMA_FILE.read_text()),
     )
 

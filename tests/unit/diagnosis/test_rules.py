@@ -51,7 +51,7 @@ def make_run(*failures, disable=(), accept=(), expires=TODAY):
 
 
 def get_status(failure, **options):
-    return evaluate_run(make_run(failure, **options)).exit_code
+    return int(evaluate_run(make_run(failure, **options)).red)
 
 
 def find_causes(recording):
@@ -133,7 +133,7 @@ def test_a_disabled_cause_is_omitted_while_another_cause_is_reported():
 @pytest.mark.parametrize("causes", [(), (BLAMED,)])
 def test_reanalyzing_a_saved_run_keeps_its_exit_status(causes, tmp_path):
     run = make_run(make_failure(*causes), disable=["UnexpectedAnswer", "StepFailed"])
-    assert evaluate_run(reanalyze_causes(run, tmp_path)).exit_code == 0
+    assert not evaluate_run(reanalyze_causes(run, tmp_path)).red
 
 
 def test_observations_are_printed_before_the_suspect_in_every_output_format(tmp_path):

@@ -1,11 +1,9 @@
 """An empty response is neither healthy nor proof that a component has failed."""
 
 from types import SimpleNamespace
-from unittest.mock import Mock
 
 import pytest
 
-from clusterspec.drills.comparison.result import Comparison
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.observability import collection, flows, notifications
 from clusterspec.probes.observability.history import HistoryCache
@@ -43,13 +41,3 @@ def test_the_collector_is_not_blamed_for_silent_pods():
         list(collection.find_uncollected(pipeline, [pod("web")], NOW))
     with pytest.raises(CannotObserve, match="nothing to compare"):
         list(pipeline.find_missing_namespaces([pod("web")], NOW))
-
-
-@pytest.mark.parametrize(
-    ("same", "later", "reasons"), [(0, 0, ["NotCompared"]), (0, 2, ["NotCompared"]), (1, 0, [])]
-)
-def test_a_restore_test_that_compared_nothing_is_reported_as_not_compared(same, later, reasons):
-    findings = Comparison("repositories", "at noon", same, later).findings(
-        Mock(**{"copy.origin.backup.plan": SERVICE})
-    )
-    assert [finding.reason for finding in findings] == reasons

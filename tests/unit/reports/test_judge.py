@@ -30,57 +30,57 @@ RED_RUNS = {
     "a failure": (run(HOLDS, scenario("x", FAIL)), FAIL, "1 scenario fails."),
     "an unknown": (run(HOLDS, scenario("x", UNKNOWN)), UNKNOWN, "1 scenario could not be observed."),
     "a not-run": (run(HOLDS, scenario("x", NOT_RUN)), NOT_RUN, "1 scenario was not run."),
-    "an empty run": (run(), UNKNOWN, "The run is empty: no scenario was recorded."),
-    "all planned": (run(scenario("x", PLANNED)), UNKNOWN, "No scenario passed."),
-    "all unsupported": (run(scenario("x", UNSUPPORTED)), UNKNOWN, "No scenario passed."),
+    "an empty run": (run(), FAIL, "The run is empty: no scenario was recorded."),
+    "all planned": (run(scenario("x", PLANNED)), FAIL, "No scenario passed."),
+    "all unsupported": (run(scenario("x", UNSUPPORTED)), FAIL, "No scenario passed."),
     "only a planned one passes": (
         run(scenario("x", PASS, tags=("planned",))),
-        UNKNOWN,
+        FAIL,
         "No scenario passed.",
     ),
     "one that is pinned is missing": (
         run(HOLDS, pins=pins(HOLDS, x=pin("run"))),
-        UNKNOWN,
+        FAIL,
         "1 pinned scenario was not recorded: steps/made.py::x.",
     ),
     "several that are pinned are missing, of whatever expectation": (
         run(HOLDS, pins=pins(HOLDS, x=pin("unsupported", "why"), y=pin("planned", profile="planned"))),
-        UNKNOWN,
+        FAIL,
         "2 pinned scenarios were not recorded: steps/made.py::x and steps/made.py::y.",
     ),
     "one is missing in a run of its profile": (
         run(HOLDS, selection="-m conformance", pins=pins(HOLDS, x=pin("run"))),
-        UNKNOWN,
+        FAIL,
         "1 pinned scenario was not recorded: steps/made.py::x.",
     ),
     "one is not pinned": (
         run(HOLDS, OTHER, pins=pins(HOLDS)),
-        UNKNOWN,
+        FAIL,
         "1 scenario was not pinned: steps/made.py::holds too. Run `clusterspec report pin`.",
     ),
     "one is not pinned in a narrowed run": (
         run(HOLDS, OTHER, selection="-k holds", pins=pins(HOLDS)),
-        UNKNOWN,
+        FAIL,
         "1 scenario was not pinned: steps/made.py::holds too. Run `clusterspec report pin`.",
     ),
     "one more unsupported": (
         run(HOLDS, scenario("x", UNSUPPORTED), pins=pins(HOLDS, x=pin("run"))),
-        UNKNOWN,
+        FAIL,
         "steps/made.py::x is unsupported, but pinned as run: power is needed.",
     ),
     "one more unsupported in a narrowed run": (
         run(HOLDS, scenario("x", UNSUPPORTED), selection="-k x", pins=pins(HOLDS, x=pin("run"))),
-        UNKNOWN,
+        FAIL,
         "steps/made.py::x is unsupported, but pinned as run: power is needed.",
     ),
     "one that was promised is planned": (
         run(HOLDS, scenario("x", FAIL, tags=("planned",)), pins=pins(HOLDS, x=pin("run"))),
-        UNKNOWN,
+        FAIL,
         "steps/made.py::x is planned, but pinned as run.",
     ),
     "a known failure that is none": (
         run(HOLDS, scenario("x"), pins=pins(HOLDS, x=pin("known-failure", "mtu"))),
-        UNKNOWN,
+        FAIL,
         "steps/made.py::x passes, but is pinned as known-failure mtu: delete its line and pin again.",
     ),
     "a known failure of another cause": (
@@ -100,17 +100,17 @@ RED_RUNS = {
     ),
     "a known failure that is unsupported": (
         run(HOLDS, scenario("x", UNSUPPORTED), pins=pins(HOLDS, x=pin("known-failure", "mtu"))),
-        UNKNOWN,
+        FAIL,
         "steps/made.py::x is unsupported, but pinned as known-failure: power is needed.",
     ),
     "nothing but a known failure": (
         run(scenario("x", FAIL, causes=("mtu",)), pins=pins(x=pin("known-failure", "mtu"))),
-        UNKNOWN,
+        FAIL,
         "No scenario passed.",
     ),
     "an orphan feature": (
         run(HOLDS, problems=("features/dns/x.feature is bound to no test",)),
-        UNKNOWN,
+        FAIL,
         "features/dns/x.feature is bound to no test.",
     ),
     "an interrupt": (run(HOLDS, interrupted="Ctrl-C"), UNKNOWN, "The run was interrupted: Ctrl-C."),
@@ -126,12 +126,12 @@ RED_RUNS = {
     ),
     "a unit that failed": (
         run(HOLDS, phases=(Phase("01-infrastructure", "etcd", at(0), 3, "failed", "no leader"),)),
-        UNKNOWN,
+        FAIL,
         "The unit etcd of 01-infrastructure did not become ready: no leader.",
     ),
     "a scenario recorded twice": (
         run(HOLDS, HOLDS),
-        UNKNOWN,
+        FAIL,
         "The scenario steps/made.py::holds was recorded 2 times; a rerun is not a verdict.",
     ),
     "the gravest wins": (
@@ -143,10 +143,9 @@ RED_RUNS = {
 
 
 @pytest.mark.parametrize(("made", "verdict", "reason"), RED_RUNS.values(), ids=RED_RUNS.keys())
-def test_a_red_run_has_its_verdict_reason_and_exit_code(made: Run, verdict: Verdict, reason: str) -> None:
+def test_a_red_run_has_its_verdict_and_reason(made: Run, verdict: Verdict, reason: str) -> None:
     result = evaluate_run(made)
     assert result.red
-    assert result.exit_code == 1
     assert result.verdict is verdict
     assert reason in result.why_red
 
@@ -184,11 +183,11 @@ GREEN_RUNS = {
 
 
 @pytest.mark.parametrize("made", GREEN_RUNS.values(), ids=GREEN_RUNS.keys())
-def test_a_green_run_has_no_reasons_and_exits_with_zero(made: Run) -> None:
+def test_a_green_run_has_no_reasons(made: Run) -> None:
     result = evaluate_run(made)
     assert not result.red
     assert result.why_red == ()
-    assert result.exit_code == 0
+    assert result.colour == "green"
 
 
 @pytest.mark.parametrize("made", [made for made, *_ in RED_RUNS.values()], ids=RED_RUNS.keys())

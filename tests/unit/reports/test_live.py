@@ -174,7 +174,7 @@ def test_the_live_page_is_not_written_after_the_run_finishes(
     page.stop()
     recorder.run_finished()
     assert not page.write()
-    assert "<title>Red" in (tmp_path / "index.html").read_text()
+    assert "<title>Unknown" in (tmp_path / "index.html").read_text()
 
 
 def test_the_page_refreshes_periodically_and_the_results_after_an_event(

@@ -187,7 +187,7 @@ def test_a_planned_scenario_that_passes_is_highlighted_at_the_top() -> None:
 def test_run_level_failures_are_shown_at_the_top() -> None:
     said = Page(rendered(run(scenario("a"), finished="", pins=pins(scenario("a"), scenario("b"))))).text
     top = said[: said.index("The specification")]
-    assert "The only scenario passes, but the run is red." in top
+    assert "The only scenario passes, but the run is unknown." in top
     assert "1 pinned scenario was not recorded: steps/made.py::b." in top
     assert "The run did not finish" in top
 

@@ -77,17 +77,32 @@ def test_a_green_run_is_shown_as_working() -> None:
     assert badge(run(scenario("a"), scenario("b"))) == "test-cluster: 2 scenarios pass"
 
 
-@pytest.mark.parametrize("other", [{"finished": ""}, {"faults": ("api_down",)}, {"selection": "-k a"}])
-def test_an_unfinished_partial_or_faulted_run_does_not_change_the_status(other: dict[str, object]) -> None:
+@pytest.mark.parametrize(
+    ("other", "page", "label"),
+    [
+        ({"faults": ("api_down",)}, "Everything tested works", "1 scenario passes"),
+        ({"finished": ""}, "The newest test has no result DNS works", "no result"),
+        ({"interrupted": "Ctrl-C"}, "The newest test has no result DNS works", "no result"),
+        ({"selection": "-k a"}, "1 of 1 part has a problem", "0 of 1 pass"),
+    ],
+)
+def test_only_a_run_with_an_injected_fault_leaves_an_earlier_green_status(other, page, label) -> None:
     now, before = run(scenario("a", Verdict.FAIL), **other), run(scenario("a"), id=BEFORE)
-    assert "Everything tested works" in words(now, before)
-    assert badge(now, before) == "test-cluster: 1 scenario passes"
+    assert page in words(now, before)
+    assert badge(now, before) == f"test-cluster: {label}"
 
 
-def test_the_status_is_not_tested_yet_until_the_first_run_finishes() -> None:
+@pytest.mark.parametrize("other", [{"finished": ""}, {"selection": "-k a"}])
+def test_an_unfinished_or_partial_run_does_not_clear_a_red_status(other) -> None:
+    now, before = run(scenario("a"), **other), run(scenario("b", Verdict.FAIL), id=BEFORE)
+    assert "1 of 1 part has a problem" in words(now, before)
+    assert badge(now, before) == "test-cluster: 0 of 1 pass"
+
+
+def test_the_status_has_no_result_until_the_first_run_finishes() -> None:
     made = run(scenario("a", Verdict.NOT_RUN), finished="")
-    assert "Not tested yet" in words(made)
-    assert badge(made) == "test-cluster: not tested yet"
+    assert "The newest test has no result" in words(made)
+    assert badge(made) == "test-cluster: no result"
 
 
 def test_a_run_level_problem_is_shown_as_a_failed_test() -> None:

@@ -4,7 +4,7 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.reports.model import Cause, Observation, Phase, Pin, Verdict
+from clusterspec.reports.model import Cause, Conclusion, Item, Observation, Phase, Pin, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run, evaluate_scenario, is_planned
 from clusterspec.reports.scenario_result import ScenarioResult
 from tests.unit.reports.made import earlier, run, scenario, step
@@ -112,7 +112,17 @@ def make_scenarios(letters):
     ]
 
 
+def conclude(*verdicts):
+    return {"conclusion": Conclusion(tuple(Item(one.value, one, "seen") for one in verdicts), "done")}
+
+
 BUG = {"problems": ("a bug",)}
+DOUBT = {"doubts": ("a doubt",)}
+GONE = {"pins": {"gone": Pin("conformance", "run")}, "unpinned": ("p0", "u1")}
+MISSING = "1 pinned scenario was not recorded: gone."
+RUNNING = "The run did not finish: the command is still running, or was killed."
+NO_RESULT = "The command ended without a result: no cluster. Next: start it."
+PENDING = "no verdict yet: the command is still running, or was killed."
 
 
 @pytest.mark.parametrize(
@@ -120,7 +130,7 @@ BUG = {"problems": ("a bug",)}
     [
         ("p", {}, PASS, "The only scenario passes.", []),
         ("pp", {}, PASS, "All 2 scenarios pass.", []),
-        ("pp", BUG, UNKNOWN, "All 2 scenarios pass, but the run is red.", ["a bug."]),
+        ("pp", BUG, FAIL, "All 2 scenarios pass, but the run is red.", ["a bug."]),
         ("p", {"left_out": 5, "kind": "check"}, PASS, "The only scenario passes.", []),
         (
             "pasr",
@@ -165,13 +175,59 @@ BUG = {"problems": ("a bug",)}
             ["a bug.", "1 scenario was not run."],
         ),
         ("a", {}, PASS, "No scenario was expected to pass.", []),
-        ("s", BUG, UNKNOWN, "a bug.", ["a bug.", "No scenario passed."]),
+        ("s", BUG, FAIL, "a bug.", ["a bug.", "No scenario passed."]),
+        (
+            "p",
+            BUG | {"kind": "check"},
+            UNKNOWN,
+            "The only scenario passes, but the run is unknown.",
+            ["a bug."],
+        ),
+        ("p", DOUBT, UNKNOWN, "The only scenario passes, but the run is unknown.", ["a doubt."]),
+        (
+            "p",
+            DOUBT | BUG,
+            UNKNOWN,
+            "The only scenario passes, but the run is unknown.",
+            ["a doubt.", "a bug."],
+        ),
+        (
+            "p",
+            DOUBT | GONE,
+            UNKNOWN,
+            "The only scenario passes, but the run is unknown.",
+            ["a doubt.", MISSING],
+        ),
+        ("pf", DOUBT, FAIL, "1 of 2 scenarios passes; 1 fails.", ["a doubt.", "1 scenario fails."]),
+        (
+            "pu",
+            GONE,
+            FAIL,
+            "1 of 2 scenarios passes; 1 could not be observed.",
+            [MISSING, "1 scenario could not be observed."],
+        ),
+        ("", {"finished": ""}, UNKNOWN, RUNNING, [RUNNING]),
+        (
+            "",
+            {"finished": "", "interrupted": "no cluster\n  to do: start it"},
+            UNKNOWN,
+            NO_RESULT,
+            [NO_RESULT],
+        ),
+        ("p", {"conclusion": Conclusion()}, UNKNOWN, PENDING, [PENDING]),
+        ("f", conclude(PASS, UNSUPPORTED), PASS, "done.", []),
+        ("p", conclude(UNSUPPORTED), UNKNOWN, "done.", ["done."]),
+        ("p", conclude(PASS, NOT_RUN), UNKNOWN, "done.", ["not-run: seen"]),
+        ("p", conclude(PASS, UNKNOWN, FAIL), FAIL, "done.", ["unknown: seen", "fail: seen"]),
     ],
 )
 def test_the_verdict_of_a_run_follows_from_its_scenarios(letters, fields, verdict, sentence, why_red):
     result = evaluate_run(run(*make_scenarios(letters), **fields))
     assert (result.verdict, result.sentence, list(result.why_red)) == (verdict, sentence, why_red)
-    assert (result.red, result.exit_code) == ((False, 0) if verdict is PASS else (True, 1))
+    assert (result.red, result.colour) == (
+        verdict is not PASS,
+        {PASS: "green", FAIL: "red"}.get(verdict, "unknown"),
+    )
 
 
 @pytest.mark.parametrize(

@@ -10,7 +10,7 @@ from clusterspec.reports import store
 from clusterspec.reports.digest import Digest, build_digest
 from clusterspec.reports.model import CHECK, HEALTH, Cause, Verdict
 from clusterspec.reports.recorder import Recorder
-from clusterspec.verify._report import update_reports
+from clusterspec.verify._report import save_conclusion
 from clusterspec.verify.verdict import Verification
 from tests.unit.reports import made
 
@@ -38,7 +38,7 @@ def test_the_report_shows_the_merged_problem_and_no_file_contains_a_withheld_rev
     )
     assert WITHHELD in (tmp_path / "index.html").read_text()
 
-    assert list(update_reports(verification, tmp_path, [run.id], Redactor())) == []
+    assert list(save_conclusion(verification.conclude(), tmp_path, [run.id], Redactor())) == []
 
     files = [file for file in tmp_path.rglob("*") if file.is_file()]
     assert [file.name for file in files if WITHHELD.encode() in file.read_bytes()] == []

@@ -9,7 +9,7 @@ from clusterspec.findings.ref import Ref
 from clusterspec.health import Snapshot
 from clusterspec.reports import brief
 from clusterspec.reports.digest import Digest, DigestEntry, build_digest
-from clusterspec.reports.model import Cause, NotJudged, Pin, Verdict
+from clusterspec.reports.model import Cause, Conclusion, Entry, Item, NotJudged, Pin, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
@@ -298,16 +298,102 @@ ONLY_READY = Coverage((ObjectCoverage(Ref.read(WEB), "ready", "only became Ready
 UNTESTED = "1 of 1 changed object was not exercised"
 
 
-@pytest.mark.parametrize(("colour", "level"), [("green", None), ("green", "ready"), ("red", "exercised")])
-def test_coverage_requirement_leaves_red_or_sufficiently_covered_verdicts_unchanged(colour, level):
-    verification = make_verification(colour=colour, coverage=ONLY_READY)
-    assert verification.require_coverage(level) is verification
+NOT_RUN = ObjectCoverage(Ref.read(SETTINGS), "not-run", "no restart", "Restart it.")
+NO_BASELINE = Coverage(unknown_reason="the changed objects are unknown", remedy="Accept it.")
 
 
-def test_insufficient_coverage_turns_a_green_verdict_into_unknown():
-    found = make_verification(coverage=ONLY_READY).require_coverage("exercised")
-    assert (found.colour, found.headline) == ("unknown", "no new problem")
-    assert found.flaws == (f"--require-coverage=exercised is not met: {UNTESTED}",)
+def cover(*objects, **fields):
+    return Coverage(objects, remedy="Accept it.", **fields)
+
+
+@pytest.mark.parametrize(
+    ("coverage", "items"),
+    [
+        (ONLY_READY, [Item(WEB, Verdict.PASS, "ready: only became Ready", "Add a scenario.")]),
+        (cover(replace(NOT_RUN, is_earlier=True)), []),
+        (cover(replace(NOT_RUN, is_derived=True)), []),
+        (
+            cover(replace(NOT_RUN, is_accepted=True)),
+            [Item(SETTINGS, UNSUPPORTED, "not-run: no restart", "Restart it.")],
+        ),
+        (
+            replace(NO_BASELINE, accepts_unknown=True),
+            [Item("the changed objects", UNSUPPORTED, "the changed objects are unknown", "Accept it.")],
+        ),
+    ],
+)
+def test_a_change_stays_green_if_each_of_its_objects_has_evidence_or_is_accepted(coverage, items):
+    verification = make_verification(coverage=coverage)
+    assert verification.require_evidence() is verification
+    conclusion = verification.conclude()
+    assert (conclusion.verdict, list(conclusion.items[1:])) == (Verdict.PASS, items)
+
+
+@pytest.mark.parametrize(
+    ("coverage", "flaw"),
+    [
+        (cover(NOT_RUN), f"Nothing is known to have used the change to {SETTINGS}. Accept it."),
+        (
+            cover(replace(NOT_RUN, is_earlier=True), required="ready"),
+            f"--require-coverage=ready is not met by {SETTINGS}. Accept it.",
+        ),
+        (replace(ONLY_READY, required="exercised"), f"--require-coverage=exercised is not met by {WEB}."),
+        (NO_BASELINE, "The changed objects are unknown. Accept it."),
+    ],
+)
+def test_missing_evidence_turns_a_green_verdict_into_unknown(coverage, flaw):
+    found = make_verification(coverage=coverage, flaws=("earlier",)).require_evidence()
+    assert (found.colour, found.headline, found.flaws) == (
+        "unknown",
+        "the change is not tested",
+        ("earlier", flaw),
+    )
+    assert found.conclude().items[0] == Item("change-causes-no-problem", Verdict.PASS, "no new problem")
+    assert [item.verdict for item in found.conclude().items[1:]] == [Verdict.NOT_RUN]
+
+
+def test_missing_evidence_leaves_a_red_verdict_red():
+    verification = make_verification(colour="red", coverage=cover(NOT_RUN))
+    assert verification.require_evidence() is verification
+
+
+def test_the_conclusion_has_everything_that_the_terminal_shows():
+    crash = replace(CRASH, message="exits", remediation="Fix it.", revert="git revert 1")
+    gap = NotJudged(1, "1 kind", "forbidden")
+    verification = make_verification(
+        colour="red",
+        problems=(entry(crash),),
+        unobserved=(entry(UNEXPLAINED),),
+        warnings=(entry(OOM),),
+        flaws=("a flaw",),
+        gaps=(gap,),
+        notes=("a note",),
+        still_there=(crash,),
+        unrelated=(OOM,),
+        removed=(PVC,),
+    )
+    assert verification.conclude("upgrade") == Conclusion(
+        items=(
+            Item("upgrade", FAIL, "1 new problem; a flaw"),
+            Item(WEB, FAIL, "CrashLoopBackOff: exits", "Fix it."),
+        ),
+        headline="1 new problem",
+        place="home",
+        problems=(Entry(crash, (CHECK,), subject=WEB),),
+        unobserved=(Entry(UNEXPLAINED, (CHECK,), subject="1 scenario"),),
+        flaws=("a flaw",),
+        warnings=(Entry(OOM, (CHECK,), subject=DB),),
+        older=(Entry(replace(crash, revert=""), subject=WEB), Entry(OOM, subject=DB)),
+        gaps=(gap,),
+        notes=("a note", f"removed: {PVC}"),
+        passes=verification.passes,
+    )
+
+
+@pytest.mark.parametrize(("is_custom", "colour"), [(True, "unknown"), (False, "green")])
+def test_a_journey_that_never_could_run_is_unknown_every_time(is_custom, colour):
+    unrun = replace(result(JOURNEY, verdict=Verdict.NOT_RUN), is_custom=is_custom)
+    assert compare(compare_with(unrun), [unrun], unobserved=(entry(UNEXPLAINED, JOURNEY),)).colour == colour
 
 
 @pytest.mark.parametrize(
