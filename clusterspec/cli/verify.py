@@ -97,7 +97,7 @@ def add(commands: parsing.Commands) -> None:
         action="store_true",
         help="report the result to the notification channels and issue tracker set in the inventory",
     )
-    check.add_scope(parser, secrets="names")
+    check.add_scope(parser)
     check.add_expectations(parser)
     check.add_levels(parser)
     check.add_verbosity(parser)

@@ -28,6 +28,7 @@ from clusterspec.probes.waiting import (
     eventually,
     never_give_up,
 )
+from clusterspec.redaction.connections import list_passwords
 from clusterspec.redaction.names import may_be_secret
 
 EXIT_PROGRAM_MISSING = 125
@@ -189,8 +190,9 @@ class RestoreNamespace:
         reports. Other values are not, because redacting a username everywhere would garble the report.
         """
         self._redacted_values.add(value.strip())
-        if may_be_secret(key) and value.strip():
-            sent.announce_secret(name, value.strip())
+        whole = [value.strip()] if may_be_secret(key) and value.strip() else []
+        for secret in (*whole, *list_passwords(value)):
+            sent.announce_secret(name, secret)
 
     def hide_variables(self, variables: Mapping[str, str]) -> None:
         """Redact the values of variables whose names suggest a secret."""

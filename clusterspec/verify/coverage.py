@@ -11,6 +11,7 @@ from clusterspec.reports.model import Item, Verdict
 Level = Literal["not-run", "ready", "answered", "exercised"]
 LEVELS: tuple[Level, ...] = ("not-run", "ready", "answered", "exercised")
 """The levels of evidence, weakest first."""
+NO_BASELINE = "the changed objects are unknown without a baseline"
 _GROUPS_SHOWN = 10
 _NAMES_SHOWN = 3
 
@@ -56,6 +57,7 @@ class Coverage:
     `advice` is the end of several objects' next steps, and says how to run the scenarios that were left out.
     `required` is the evidence that the user has asked for, and `remedy` says how to get it or to do without it.
     `accepts_unknown` is whether the user does without knowing the changed objects.
+    `unread_secrets` says which Secrets the workloads need but could not be read, and what resolves that.
     """
 
     objects: tuple[ObjectCoverage, ...] = ()
@@ -64,6 +66,7 @@ class Coverage:
     required: Level | None = None
     remedy: str = ""
     accepts_unknown: bool = False
+    unread_secrets: str = ""
 
     @property
     def untested_count(self) -> int:
@@ -91,7 +94,10 @@ class Coverage:
 
         By default these are the objects of this change. An explicit requirement also applies to the earlier ones.
         """
-        if self.unknown_reason:
+        if self.unread_secrets:
+            yield Item("the Secrets", Verdict.NOT_RUN, self.unread_secrets)
+        # A user who does without Secrets has accepted that their changes are invisible.
+        if self.unknown_reason == NO_BASELINE or (self.unknown_reason and self.required):
             verdict = Verdict.UNSUPPORTED if self.accepts_unknown else Verdict.NOT_RUN
             yield Item("the changed objects", verdict, self.unknown_reason, self.remedy)
         for entry in self.objects:

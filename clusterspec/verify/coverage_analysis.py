@@ -8,6 +8,7 @@ from clusterspec.changes import Difference, Fingerprint
 from clusterspec.changes.dependencies import CONTROLLER_KINDS
 from clusterspec.changes.suspects import PathStartFinder
 from clusterspec.findings.ref import Ref
+from clusterspec.health.secrets.unread import find_unread_secrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import Scenario, Verdict
@@ -15,8 +16,7 @@ from clusterspec.verify import _batch, _outputs
 from clusterspec.verify._records import identify, is_derived
 from clusterspec.verify.activation import BATCH_KINDS, Activation, changes_behaviour
 from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.coverage import Coverage, ObjectCoverage
-from clusterspec.verify.observed import has_unread_secrets
+from clusterspec.verify.coverage import NO_BASELINE, Coverage, ObjectCoverage
 from clusterspec.verify.usage import Usage
 from clusterspec.websites import promises
 
@@ -40,8 +40,10 @@ def measure_coverage(
     change broke; a scenario that also failed before tests nothing. `advice` says how to run the scenarios that this
     verification skipped, or is "" if all relevant ones ran.
     """
+    unread = find_unread_secrets(snapshot)
+    coverage = Coverage(unread_secrets=unread.describe() if unread else "")
     if comparison.before is None:
-        return Coverage(unknown_reason="the changed objects are unknown without a baseline")
+        return replace(coverage, unknown_reason=NO_BASELINE)
 
     def trace_usage(fingerprint: Fingerprint) -> Usage:
         usage = Usage(fingerprint, snapshot)
@@ -55,10 +57,10 @@ def measure_coverage(
 
     current_changes = [change for change in comparison.differences if not _is_side_effect(change)]
     changes = comparison.series.include(current_changes)
-    is_invisible = not current_changes and has_unread_secrets(snapshot)
-    unknown_reason = "no change is visible, but Secrets were not compared" if is_invisible else ""
+    if not current_changes and snapshot.secrets_declined and snapshot.of("Secret"):
+        coverage = replace(coverage, unknown_reason="no change is visible, but Secrets were not compared")
     if not changes:
-        return Coverage(unknown_reason=unknown_reason)
+        return coverage
     activation = Activation(snapshot, comparison.now)
     assessor = _CoverageAssessor(snapshot, activation, trace_usage(comparison.now), advice)
     entries = {change.object: assessor.assess(change) for change in changes if change.action != "removed"}
@@ -75,9 +77,8 @@ def measure_coverage(
         replace(entry, is_earlier=identify(ref) not in edited, is_derived=ref in derived)
         for ref, entry in entries.items()
     )
-    return Coverage(
-        tuple(sorted(objects, key=lambda entry: (entry.strength, entry.object))), unknown_reason, advice
-    )
+    weakest_first = tuple(sorted(objects, key=lambda entry: (entry.strength, entry.object)))
+    return replace(coverage, objects=weakest_first, advice=advice)
 
 
 def _is_side_effect(change: Difference) -> bool:

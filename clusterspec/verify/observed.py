@@ -43,18 +43,12 @@ def summarize_coverage(
         missing.append(f"some or all login checks of {text.pluralize(len(unchecked_hosts), 'host')}")
     if snapshot.unread:
         missing.append(f"{text.pluralize(len(snapshot.unread), 'kind')} of objects")
-    if has_unread_secrets(snapshot):
-        missing.append("the keys of Secrets (use --secrets keys)")
+    if snapshot.secrets_declined and snapshot.of("Secret"):
+        missing.append("the keys of Secrets (leave out --secrets)")
     summary = text.join_with_and(text.pluralize(count, noun) for noun, count in counts.items())
     return (
         f"observed {summary}; left out: {text.join_with_and(missing)}" if missing else f"observed {summary}"
     )
-
-
-def has_unread_secrets(snapshot: Snapshot) -> bool:
-    """Whether only the names of the cluster's Secrets were read."""
-    secrets = snapshot.of("Secret").values()
-    return bool(secrets) and not any("data" in secret for secret in secrets)
 
 
 def _get_checked_hosts(result: Scenario | None) -> set[str]:

@@ -94,13 +94,15 @@ class Verification(Digest):
         if self.colour != "green" or not (untested := self.coverage.untested):
             return self
         coverage, names = self.coverage, text.join_with_and(untested, _NAMES_SHOWN)
-        if coverage.unknown_reason:
+        if coverage.unread_secrets:
+            gap, coverage = coverage.unread_secrets, replace(coverage, remedy="")
+        elif coverage.unknown_reason and not coverage.objects:
             gap = coverage.unknown_reason
         elif coverage.required is None:
             gap = f"nothing is known to have used the change to {names}"
         else:
             gap = f"--require-coverage={coverage.required} is not met by {names}"
-        flaw = f"{gap[0].upper()}{gap[1:]}. {coverage.remedy}".strip()
+        flaw = ". ".join(filter(None, (f"{gap[0].upper()}{gap[1:]}", coverage.remedy)))
         return replace(self, colour="unknown", flaws=(*self.flaws, flaw), lacks_coverage=True)
 
     def list_items(self) -> Iterator[Item]:

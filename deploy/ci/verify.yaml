@@ -1,6 +1,7 @@
 # Verifies each push to the branch that the cluster applies, on GitHub, Forgejo or Gitea. Copy it into the cluster's
 # repository, below .github/workflows, .forgejo/workflows or .gitea/workflows. Set the variable CLUSTERSPEC, and the secret
-# KUBECONFIG to the content of a kubeconfig that may only read. docs/verify.md has the options.
+# KUBECONFIG to the content of a kubeconfig that may only read. Green needs `get` on the Secrets that workloads refer to;
+# to do without that, set the variable CLUSTERSPEC_SECRETS to `names`. docs/verify.md has the options.
 name: verify
 on:
   push:
@@ -38,10 +39,11 @@ jobs:
         env:
           CLUSTERSPEC_FORGE_TOKEN: ${{ github.token }}
           KUBECONFIG_CONTENT: ${{ secrets.KUBECONFIG }}
+          SECRETS: ${{ vars.CLUSTERSPEC_SECRETS }}
           RUNS: ${{ runner.tool_cache }}/clusterspec-runs/${{ github.repository }}
         run: |
           "$RUNNER_TEMP/clusterspec/bin/clusterspec" verify --revision="$GITHUB_SHA" --commit-status \
-            --kubeconfig=<(printenv KUBECONFIG_CONTENT) --run-dir="$RUNS"
+            --kubeconfig=<(printenv KUBECONFIG_CONTENT) --run-dir="$RUNS" --secrets="${SECRETS:-referenced}"
       - uses: actions/cache/save@v5
         if: always() && github.event.repository.private
         with:

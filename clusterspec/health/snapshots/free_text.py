@@ -7,7 +7,6 @@ from clusterspec.redaction import shapes
 from clusterspec.redaction.names import SECRET_PATTERN
 
 REDACTED = "[redacted]"
-SECRET_KEYWORDS = SECRET_PATTERN
 _SECRET_ASSIGNMENT = re.compile(
     rf"(?i)(?P<keep>{SECRET_PATTERN}(?:[-_]?(?:id|key))?[\"']?(?:\s*=\s*|:\s*(?=[\"']|\S*[\d_!@#$%-]))[\"']?"
     rf"|--[\w-]*{SECRET_PATTERN}\s+|{SECRET_PATTERN} is (?=\S*\d))(?!\[redacted|[/\s])[^\s\"',;&]+"

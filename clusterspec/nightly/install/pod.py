@@ -25,6 +25,8 @@ from clusterspec.resources import baseline
 
 CREDENTIALS_DIR = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
+_NEED_SECRETS = ("backups-work", "moved-pods-start")
+"""The scenarios that make no claim without the Secrets of backups and workloads."""
 _MAX_BYTES = 1_000_000
 """The size limit of a ConfigMap or Secret in bytes, leaving room for the keys."""
 _SUITE_FILE_PATTERNS = ("*.py", "features/**/*", "steps/**/*")
@@ -88,7 +90,9 @@ def build_contents(plan: InstallPlan) -> MountedFiles:
     _adapt_to_pod(document, plan)
     files = {"cluster.toml": tomli_w.dumps(document).encode()}
     if plan.pins.exists():
-        files["cluster.pins"] = _adapt_pins(plan.pins).encode()
+        files["cluster.pins"] = _adapt_pins(
+            plan.pins, reads_secrets=plan.profile not in {"smoke", "readonly"}
+        ).encode()
     if (baseline_file := baseline.locate_baseline(plan.file)).is_file():
         files[baseline.locate_baseline(Path("cluster.toml")).name] = baseline_file.read_bytes()
     known_hosts = [_read_known_host(name, vantage) for name, vantage in vantages.items()]
@@ -121,7 +125,7 @@ def _adapt_to_pod(document: dict[str, Any], plan: InstallPlan) -> None:
         document["nightly"]["metrics"] = str(STATE_DIR)
 
 
-def _adapt_pins(file: Path) -> str:
+def _adapt_pins(file: Path, *, reads_secrets: bool) -> str:
     """Read the pins file, and override the expected results that differ in a pod."""
     try:
         text = userfiles.read_text(file)
@@ -129,7 +133,12 @@ def _adapt_pins(file: Path) -> str:
         raise UserError(
             f"{file} cannot be read: {error}", "regenerate it with `clusterspec report pin`"
         ) from None
-    for line in (paths.DEPLOY / "kubernetes/pod.pins").read_text(encoding="utf-8").splitlines():
+    lines = (paths.DEPLOY / "kubernetes/pod.pins").read_text(encoding="utf-8").splitlines()
+    if not reads_secrets:
+        lines += (
+            f"{name}: unsupported as seen in a run: the role may not read Secrets" for name in _NEED_SECRETS
+        )
+    for line in lines:
         text = text.replace(f"\n{line.partition(': ')[0]}: run\n", f"\n{line}\n")
     return text
 

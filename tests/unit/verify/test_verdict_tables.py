@@ -14,7 +14,7 @@ from clusterspec.reports.run_evaluation import evaluate_run
 from clusterspec.verify import verdict
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.coverage import Coverage, ObjectCoverage
+from clusterspec.verify.coverage import NO_BASELINE, Coverage, ObjectCoverage
 from clusterspec.verify.earlier import BaselineRun
 from clusterspec.verify.revision import GitHistory, TargetCommit
 from clusterspec.verify.verdict import Evidence
@@ -299,7 +299,7 @@ UNTESTED = "1 of 1 changed object was not exercised"
 
 
 NOT_RUN = ObjectCoverage(Ref.read(SETTINGS), "not-run", "no restart", "Restart it.")
-NO_BASELINE = Coverage(unknown_reason="the changed objects are unknown", remedy="Accept it.")
+UNCOMPARED = Coverage(unknown_reason=NO_BASELINE, remedy="Accept it.")
 
 
 def cover(*objects, **fields):
@@ -312,13 +312,21 @@ def cover(*objects, **fields):
         (ONLY_READY, [Item(WEB, Verdict.PASS, "ready: only became Ready", "Add a scenario.")]),
         (cover(replace(NOT_RUN, is_earlier=True)), []),
         (cover(replace(NOT_RUN, is_derived=True)), []),
+        (cover(unknown_reason="invisible"), []),
         (
             cover(replace(NOT_RUN, is_accepted=True)),
             [Item(SETTINGS, UNSUPPORTED, "not-run: no restart", "Restart it.")],
         ),
         (
-            replace(NO_BASELINE, accepts_unknown=True),
-            [Item("the changed objects", UNSUPPORTED, "the changed objects are unknown", "Accept it.")],
+            replace(UNCOMPARED, accepts_unknown=True),
+            [
+                Item(
+                    "the changed objects",
+                    UNSUPPORTED,
+                    NO_BASELINE,
+                    "Accept it.",
+                )
+            ],
         ),
     ],
 )
@@ -337,8 +345,10 @@ def test_a_change_stays_green_if_each_of_its_objects_has_evidence_or_is_accepted
             cover(replace(NOT_RUN, is_earlier=True), required="ready"),
             f"--require-coverage=ready is not met by {SETTINGS}. Accept it.",
         ),
-        (replace(ONLY_READY, required="exercised"), f"--require-coverage=exercised is not met by {WEB}."),
-        (NO_BASELINE, "The changed objects are unknown. Accept it."),
+        (replace(ONLY_READY, required="exercised"), f"--require-coverage=exercised is not met by {WEB}"),
+        (UNCOMPARED, "The changed objects are unknown without a baseline. Accept it."),
+        (cover(unread_secrets="Secret a/b is forbidden; grant it"), "Secret a/b is forbidden; grant it"),
+        (cover(unknown_reason="invisible", required="ready"), "Invisible. Accept it."),
     ],
 )
 def test_missing_evidence_turns_a_green_verdict_into_unknown(coverage, flaw):
