@@ -6,7 +6,7 @@ each OIDC client. A foreign redirect URI is one that is not registered for the O
 """
 
 from collections.abc import Callable, Iterator, Sequence
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 
 from pytest_bdd import scenarios, then, when
 
@@ -276,9 +276,10 @@ def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Fo
 def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
     def send_to_website(website: Website) -> Sequence[Tried]:
         entrance = website.entrance
-        forged = forgeries.build_forged_headers(entrance, _guess_username(inventory, entrance.host))
+        account = _guess_username(inventory, entrance.host)
         return [
-            forgeries.try_identity(website.stranger, entrance.url, *forgery) for forgery in forged.items()
+            replace(forgeries.try_identity(website.stranger, entrance.url, *forgery), account=account)
+            for forgery in forgeries.build_forged_headers(entrance, account).items()
         ]
 
     # A forged token belongs to no user, so its rejection cannot lock an account.

@@ -14,6 +14,8 @@ from tests.architecture.code import ROOT, features
 from tests.unfinished import allow_until_ci
 
 SECRETS = rights.locate_credential_secrets(flatten_inventory(load(ROOT / "inventories/lab.toml")))
+WRITE_TO_WEBSITES = {"forged-identity-refused"}
+"""They only read from the Kubernetes API, but may create an account in an application."""
 
 
 def granted(document: dict[str, Any]) -> Iterator[str]:
@@ -74,5 +76,5 @@ def test_readonly_tags_match_the_recorded_permissions() -> None:
     assert found
     reading = {name for name, needed in found.items() if rights.only_reads(needed, tags[name])}
     tagged = {name for name, each in tags.items() if "readonly" in each}
-    assert tagged & found.keys() == reading
+    assert tagged & found.keys() == reading - WRITE_TO_WEBSITES
     allow_until_ci(tagged - found.keys(), "rights not yet recorded; run it on a lab, then `make rights`")

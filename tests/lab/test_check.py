@@ -15,7 +15,6 @@ SIGN_IN = {
     "logins-reach-provider",
     "provider-serves-keys",
     "foreign-redirect-refused",
-    "forged-identity-refused",
 }
 
 

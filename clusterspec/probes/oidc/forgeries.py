@@ -1,7 +1,7 @@
 """Check whether a website accepts a forged identity: a made-up cookie, an unsigned token, or proxy headers.
 
 A forgery opens a page only if the same request without it does not get that page. Only GET is sent, and only to the
-website's own host.
+website's own host. It is not read-only: a website that believes a forgery may create its account.
 """
 
 import json
@@ -47,21 +47,28 @@ class Tried:
     """The result of requesting a page with an identity.
 
     `identity` describes the credential, such as `COOKIE`. `opens` is true if the response has content that anonymous
-    users cannot see.
+    users cannot see. `account` is the user that a forgery names.
     """
 
     url: str
     identity: str
     answer: Page | NetworkFailure
     opens: bool
+    account: str = ""
 
     @property
     def remediation(self) -> str:
         """The advice to give if this forgery is accepted."""
-        return _REMEDIATIONS.get(self.identity, "")
+        advice = _REMEDIATIONS.get(self.identity, "")
+        if self.account:
+            advice += f" If this request has created the account {self.account}, delete it."
+        return advice
 
     def __str__(self) -> str:
-        return f"{self.identity} {'opens' if self.opens else 'does not open'} {strip_query(self.url)}: {self.answer}"
+        identity = f"{self.identity} for the account {self.account}" if self.account else self.identity
+        return (
+            f"{identity} {'opens' if self.opens else 'does not open'} {strip_query(self.url)}: {self.answer}"
+        )
 
 
 def is_closed(entrance: Entrance) -> bool:
