@@ -22,6 +22,8 @@ _INVALID_PROXY = "http://127.0.0.1:99999"
 """A proxy with a port that cannot exist: a request fails before anything is dialled."""
 INSTALL_HINT = "must be on the PATH"
 """Part of the error message for a missing program."""
+DOWNLOAD_VARIABLE = "CLUSTERSPEC_DOWNLOAD_PROGRAMS"
+"""Permits downloading and running a missing program."""
 _MAX_ERROR_BYTES = 4096
 
 
@@ -47,15 +49,17 @@ def render_command(program: str) -> tuple[str, ...]:
     from clusterspec.inventory.problem import UserError  # noqa: PLC0415 - slow to import, and rarely needed
     from clusterspec.provisioning.lab.artifacts import conda  # noqa: PLC0415
 
+    problem = f": install it, or set {DOWNLOAD_VARIABLE}=1 to download its pinned build from conda-forge"
     try:
-        return str(conda.programs(program) / program), verb
+        if os.environ.get(DOWNLOAD_VARIABLE) == "1":
+            return str(conda.programs(program) / program), verb
+        if folder := conda.find_downloaded(program):
+            return str(folder / program), verb
     except (UserError, OSError) as error:
-        if program == "kustomize" and (kubectl := shutil.which("kubectl")):
-            return kubectl, "kustomize"
-        cause = str(error).partition("\n")[0]
-        raise Missing(
-            f"{program} {INSTALL_HINT}, as its pinned build could not be installed ({cause})"
-        ) from None
+        problem = f", as its pinned build could not be installed ({str(error).partition('\n')[0]})"
+    if program == "kustomize" and (kubectl := shutil.which("kubectl")):
+        return kubectl, "kustomize"
+    raise Missing(f"{program} {INSTALL_HINT}{problem}")
 
 
 class ProgramRunner:

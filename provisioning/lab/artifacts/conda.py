@@ -27,6 +27,12 @@ def programs(name: str, version: str | None = None, progress: Progress = silent)
     )
 
 
+def find_downloaded(name: str) -> Path | None:
+    """Return the folder of `programs` if the cache has an undamaged copy. Nothing is downloaded."""
+    store, digest = CacheLayout(cache.default_root()).store, key(pins.load().conda(name))
+    return store.entry(name, digest) if store.holds(name, digest) and not store.damage(name, digest) else None
+
+
 def install(names: Iterable[str], folder: Path) -> None:
     """Copy the programs of the named pins into ``folder``.
 

@@ -181,12 +181,26 @@ def test_rendering_fetches_nothing_reads_no_outside_file_and_runs_no_plugin(tmp_
     assert not (tmp_path / "ran").exists()
 
 
+def test_nothing_is_downloaded_unasked(tmp_path, monkeypatch):
+    monkeypatch.setattr(programs.shutil, "which", lambda name, **_: "/bin/kubectl" * (name == "kubectl"))
+    monkeypatch.setattr(conda, "programs", pytest.fail)
+    monkeypatch.setenv("CLUSTERSPEC_CACHE", str(tmp_path / "cache"))
+    monkeypatch.delenv("CLUSTERSPEC_DOWNLOAD_PROGRAMS", raising=False)
+    assert programs.render_command("kustomize") == ("/bin/kubectl", "kustomize")
+    with pytest.raises(programs.Missing, match="install it, or set CLUSTERSPEC_DOWNLOAD_PROGRAMS=1"):
+        programs.render_command("helm")
+    assert not (tmp_path / "cache").exists()
+    monkeypatch.setattr(conda, "find_downloaded", lambda name: tmp_path / name)
+    assert programs.render_command("helm") == (f"{tmp_path}/helm/helm", "template")
+
+
 def test_a_missing_renderer_is_named_with_how_to_provide_it(tmp_path, monkeypatch):
     def offline(_):
         raise UserError("no connection", "try again")
 
     monkeypatch.setattr(programs.shutil, "which", lambda *_, **__: None)
     monkeypatch.setattr(conda, "programs", offline)
+    monkeypatch.setenv("CLUSTERSPEC_DOWNLOAD_PROGRAMS", "1")
     (unread,) = repository(
         tmp_path, {"kustomization.yaml": resources("a.yaml"), "a.yaml": config_map("a")}
     ).unread
