@@ -3,6 +3,8 @@
 They quote logs, and the working folder often is the cluster's repository.
 """
 
+import os
+import re
 import subprocess
 from contextlib import suppress
 from pathlib import Path
@@ -12,7 +14,17 @@ from clusterspec.reports import history, store
 from clusterspec.state import atomic, permissions
 
 _FILE = ".gitignore"
-_IGNORE_ALL_CONTENT = b"# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n*\n"
+_COMMENT = b"# Written by clusterspec: saved runs quote the logs and objects of a cluster.\n"
+_IGNORE_ALL_CONTENT = _COMMENT + b"*\n"
+_DOCUMENTS = (
+    *("index.html", "specification.html", "status.html", "fleet.html", "roadmap.html", "badge.svg"),
+    *(store.RESULTS_FILE, "junit.xml", "cucumber.json", history.FILE),
+)
+_QUOTING_PATTERNS = (
+    *_DOCUMENTS,
+    *("**/runs/[0-9]*T[0-9]*Z-*/", "shards/*/[0-9]*/", "verify/*.json", "nights/*.json"),
+)
+"""The files that may quote a cluster. The patterns are narrow, because they apply to a folder with other uses."""
 _LEFTOVER_PATHS = (".pytest_cache", "samples/logins")
 """Paths that a command can leave in the folder even if it saves no run."""
 _OWN_NAMES = frozenset(
@@ -29,8 +41,7 @@ _OWN_NAMES = frozenset(
             "verify",
             "empty",
         ),
-        *("index.html", "specification.html", "status.html", "fleet.html", "roadmap.html", "badge.svg"),
-        *(store.RESULTS_FILE, "junit.xml", "cucumber.json", history.FILE, ".pytest_cache"),
+        *(".pytest_cache", *_DOCUMENTS),
     }
 )
 """What clusterspec stores at the top of a run directory."""
@@ -51,6 +62,22 @@ def create_ignored_folder(out: Path) -> None:
     with suppress(OSError):
         for path in _list_stored_paths(out):
             permissions.make_private(path)
+    with suppress(OSError, subprocess.SubprocessError):  # `list_warnings` reports the result
+        if _is_visible_to_git(out):
+            _exclude_locally(out)
+
+
+def _exclude_locally(out: Path) -> None:
+    """Add the reports to the checkout's ``info/exclude``, which leaves the user's working tree unchanged."""
+    query = ("rev-parse", "--show-prefix", "--git-path", "info/exclude")
+    lines = _git.read(out, *query, env=_git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS).splitlines()
+    if len(lines) != 2:  # noqa: PLR2004 - one for each question
+        return
+    prefix, file = re.sub(r"[][*?\\]", r"\\\g<0>", lines[0]), out / lines[1]
+    patterns = os.fsencode("".join(f"/{prefix}{pattern}\n" for pattern in _QUOTING_PATTERNS))
+    content = file.read_bytes() if file.exists() else b""
+    if patterns not in content:
+        atomic.save(file, content + b"\n" + _COMMENT + patterns)
 
 
 def _list_stored_paths(out: Path) -> list[Path]:
@@ -65,14 +92,9 @@ def _list_stored_paths(out: Path) -> list[Path]:
 
 
 def list_warnings(out: Path) -> tuple[str, ...]:
-    """Return a warning if Git would track the saved runs, unless the folder has its own ``.gitignore``."""
+    """Return a warning if Git would still track the saved runs, as when its folder is not writable."""
     with suppress(OSError, subprocess.SubprocessError):
-        if (out / _FILE).exists() or not any((folder / ".git").exists() for folder in _list_ancestors(out)):
-            return ()
-        process = _git.run(
-            out, "check-ignore", "-q", "runs/any", env=_git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS
-        )
-        if process.returncode == _EXIT_NOT_IGNORED:
+        if not (out / _FILE).exists() and _is_visible_to_git(out):
             return (
                 (
                     f"Git does not ignore {out}, and the runs there quote the cluster's logs. "
@@ -80,6 +102,15 @@ def list_warnings(out: Path) -> tuple[str, ...]:
                 ),
             )
     return ()
+
+
+def _is_visible_to_git(out: Path) -> bool:
+    is_ignored = (out / _FILE).is_file() and (out / _FILE).read_bytes() == _IGNORE_ALL_CONTENT
+    if is_ignored or not any((folder / ".git").exists() for folder in _list_ancestors(out)):
+        return False
+    query = ("check-ignore", "-q", f"runs/{store.new_run_id()}/{store.RUN_FILE}")
+    process = _git.run(out, *query, env=_git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS)
+    return process.returncode == _EXIT_NOT_IGNORED
 
 
 def _is_left_over(out: Path) -> bool:

@@ -12,6 +12,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 
 from clusterspec.probes import sent
 from clusterspec.provisioning.lab import certificates
+from clusterspec.redaction import names
 
 CA_NAME = "clusterspec-test-ca"
 """The name of the Secret and of the ConfigMap with the test CA."""
@@ -19,7 +20,6 @@ DEFAULT_DOMAIN = "throwaway.test"
 USERNAME = "throwaway"
 ANY_NAMESPACE = "*"
 _MAIN_DOMAIN_KEY = re.compile(r"((secret|cluster|base|public|external|root|main|primary)_)*domain(_?name)?")
-_SECRET_KEY = re.compile(r"(pass(word|wd|phrase)?|token|secret|key|salt|pepper|credentials?)$")
 _VALUES_BY_KEY = tuple(
     (re.compile(pattern), value)
     for pattern, value in (
@@ -120,11 +120,13 @@ class Placeholders:
 
     def issue_server_pair(self, hosts: Iterable[str]) -> dict[str, str]:
         """Return a server certificate of the test CA, as the data of a TLS Secret."""
-        names = tuple(name for host in sorted(hosts) for name in (host, f"*.{host}")) or (self.domain,)
+        dns_names = tuple(name for host in sorted(hosts) for name in (host, f"*.{host}")) or (self.domain,)
         # The same hosts get the same certificate in each copy, or an upgrade would replace it.
-        stem = f"server-{hashlib.sha256(' '.join(names).encode()).hexdigest()[:12]}"
+        stem = f"server-{hashlib.sha256(' '.join(dns_names).encode()).hexdigest()[:12]}"
         if not (self.folder / f"{stem}.crt").exists():
-            certificates.issue_certificate(self.folder / "ca", self.folder / stem, "throwaway", serves=names)
+            certificates.issue_certificate(
+                self.folder / "ca", self.folder / stem, "throwaway", serves=dns_names
+            )
         return self.read_pair(stem)
 
 
@@ -143,7 +145,8 @@ def _normalize_key(key: str) -> str:
 
 def _find_setting(normalized_key: str) -> str | None:
     matches = (value for pattern, value in _VALUES_BY_KEY if pattern.search(normalized_key))
-    return None if _SECRET_KEY.search(normalized_key) else next(matches, None)
+    # Only the last word counts: SECRET_DOMAIN is a setting, and DOMAIN_TOKEN is a secret.
+    return None if names.is_secret(normalized_key.rpartition("_")[2]) else next(matches, None)
 
 
 def generate_private_key() -> str:

@@ -8,7 +8,7 @@ from clusterspec.inventory.errors import looks_secret
 from clusterspec.inventory.mistake import Check, Mistake
 from clusterspec.jsonobjects import walk_strings
 
-_REFERENCE_SUFFIX = re.compile(r"(name|namespace|path|url|file|endpoint|credential)s?$", re.IGNORECASE)
+_REFERENCE_SUFFIX = re.compile(r"(name|namespace|path|url|file|endpoint|credential|auth)s?$", re.IGNORECASE)
 """Matches keys that only refer to a secret, such as `secret_name`."""
 _PASSWORD_IN_URL = re.compile(r"://[^/@\s:]*:[^/@\s]+@")
 

@@ -1,13 +1,12 @@
 """The errors of an inventory, reported all at once: file, key, value found and values allowed."""
 
-import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
 from clusterspec.inventory.problem import UserError
+from clusterspec.redaction import names
 from clusterspec.text import pluralize
 
-_SECRET = re.compile(r"pass(word|wd|phrase)|token|secret|private_?key|api_?key", re.IGNORECASE)
 _PRIVATE_SECTION = "credentials"
 MISSING_KEY_PREFIX = "the inventory has no "
 """The prefix of every message about an omitted section or key."""
@@ -57,12 +56,12 @@ class LeftOut(LookupError):
 
 def looks_secret(key: str) -> bool:
     """Whether a key's name suggests that its value is a secret."""
-    return _SECRET.search(key) is not None
+    return names.is_credential(key, anywhere=True)
 
 
 def format_value(key: str, raw: object) -> str:
     """Format a value for an error: truncated, or reduced to its type if it may be a secret."""
-    if looks_secret(key) or key.partition(".")[0] == _PRIVATE_SECTION:
+    if names.may_be_secret(key) or key.partition(".")[0] == _PRIVATE_SECTION:
         return f"{_describe_type(raw)} (not shown)"
     if isinstance(raw, str) and "@" in raw:
         return "a string with an @ (not shown)"  # as in user:password@host

@@ -41,12 +41,24 @@ def test_a_folder_with_only_a_pytest_cache_is_ignored_without_a_note():
     assert (notes_of_a_run("out"), untracked()) == ((), [])
 
 
-def test_a_folder_with_user_files_is_not_ignored_and_gets_a_note():
-    Path("notes/.pytest_cache").mkdir(parents=True)
-    Path("notes/mine.md").touch()
+@pytest.mark.parametrize("out", [".", "notes[1]"])
+def test_only_the_runs_are_ignored_in_a_folder_with_user_files(out):
+    mine = [Path(out, name) for name in (".gitignore", "mine.md", "runs/marathon.gpx", "web/index.html")]
+    for file in mine:
+        file.parent.mkdir(parents=True, exist_ok=True)
+        file.touch()
+    assert notes_of_a_run(out) == notes_of_a_run(out) == ()
+    assert untracked() == [*map(str, mine)]
+    assert Path(".git/info/exclude").read_text().count("clusterspec") == 1
+
+
+def test_runs_that_cannot_be_ignored_get_a_note():
+    Path("notes").mkdir()
+    Path(".git/info").mkdir(exist_ok=True)
+    Path(".git/info").rename(".git/former")
+    Path(".git/info").touch()
     (note,) = notes_of_a_run("notes")
     assert note.startswith("Git does not ignore ")
-    assert "notes/mine.md" in untracked()
 
 
 @pytest.mark.parametrize(("file", "content"), [(".gitignore", "/out/\n"), ("out/.gitignore", "")])
