@@ -128,7 +128,7 @@ NO_LONGER_SERVED = Rule(
     "NoLongerServed",
     summary=(
         "A URL that worked in an earlier run and is still needed no longer works. "
-        "The first run that detects this reports a problem; later runs report a warning for a week."
+        "It remains a problem until the URL works again, for at most a week."
     ),
     remediation="Revert the recent change to the route, its controller or the application's settings.",
     failing="After a change to `rewrite-target`, the path `/api` returns 404.",

@@ -25,7 +25,7 @@ SignalState = Literal["works", "broken", "suspect", "unknown"]
 """A "suspect" signal has become worse in a way that may be intended. It is only a warning, which is
 repeated if an object that provides the signal had changed."""
 POLL_SECONDS = 3
-_WARNING_PERIOD = timedelta(days=7)
+_REPORTING_PERIOD = timedelta(days=7)
 
 
 @dataclass(frozen=True, slots=True)
@@ -63,7 +63,7 @@ def compare_signals(
 
     * A working signal is stored. For an "unknown" signal, the earlier record is kept.
     * A "broken" or "suspect" signal is a regression if it has an earlier record. It is stored as `lost`, so that later
-      runs repeat it as a warning until it works or `_WARNING_PERIOD` ends.
+      runs repeat it until it works or `_REPORTING_PERIOD` ends.
     * A newly "suspect" signal is reported only once if none of its objects changed, or if it is a new log error. It is
       then forgotten or, if it has a `memory`, stored as the new baseline.
     """
@@ -80,7 +80,7 @@ def compare_signals(
                 findings.append(Finding.of(signal.rule, subject, message, level="warning"))
         elif signal.state == "unknown":
             stored.append(previous)
-        elif now - (text.parse_utc_time(previous.lost) or now) < _WARNING_PERIOD:
+        elif now - (text.parse_utc_time(previous.lost) or now) < _REPORTING_PERIOD:
             finding = _report_regression(previous, signal, scope)
             findings.append(finding)
             should_repeat = signal.rule is not NEW_ERROR_LOGGED and _find_affected(signal, scope)
@@ -111,6 +111,8 @@ def _report_regression(previous: Signal, signal: Signal, scope: ChangeScope) -> 
     affected = _find_affected(signal, scope)
     # Monitoring data also disappears for reasons that have nothing to do with a change.
     is_confirmed = signal.state == "broken" and (affected is not None or signal.rule is not SIGNAL_LOST)
+    # The same logged error is weak evidence, and `verify` keeps the problem open by itself.
+    is_confirmed &= not (previous.lost and signal.rule is NEW_ERROR_LOGGED)
     has_worked = previous.state == "works" and signal.rule is not NEW_ERROR_LOGGED
     comparison = ", although it worked in an earlier run" if has_worked and previous.detail else ""
     return Finding.of(
@@ -118,7 +120,7 @@ def _report_regression(previous: Signal, signal: Signal, scope: ChangeScope) -> 
         previous.objects[0] if previous.lost else affected or signal.objects[0],
         f"{signal.name}: {signal.detail}{comparison}",
         remediation=signal.advice,
-        level="problem" if is_confirmed and not previous.lost else "warning",
+        level="problem" if is_confirmed else "warning",
         since=previous.lost,
     )
 

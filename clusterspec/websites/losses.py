@@ -31,8 +31,8 @@ from clusterspec.websites.visits import front_page
 _MAX_PATHS = 20
 _MAX_FILES = 3
 _MAX_CONCURRENT_HOSTS = 16
-_WARNING_PERIOD = timedelta(days=7)
-"""A regression remains a warning for this long. After that it is assumed to be intended."""
+_REPORTING_PERIOD = timedelta(days=7)
+"""A regression is reported for this long. After that it is assumed to be intended."""
 _WORSE_STATES: Mapping[State, Collection[State]] = {
     "open": ("refused", "answers", "missing", "fails"),
     "login": ("refused", "answers", "missing", "fails"),
@@ -127,11 +127,11 @@ class _HostComparison:
             if finding.warning:
                 findings.append(finding)  # Reported once: the new state becomes the baseline.
             elif lost_at is None:
-                # A regression fails one run, and then warns. The working state stays the baseline, marked as `lost`.
+                # The working state stays the baseline, marked as `lost`.
                 findings.append(finding)
                 next_baseline[key] = replace(previous, lost=previous.lost or text.format_timestamp(taken))
-            elif taken - lost_at < _WARNING_PERIOD:
-                findings.append(replace(finding, level="warning", affects=(), since=previous.lost))
+            elif taken - lost_at < _REPORTING_PERIOD:
+                findings.append(replace(finding, since=previous.lost))
                 next_baseline[key] = previous
         retained = (
             entry

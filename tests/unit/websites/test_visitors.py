@@ -145,10 +145,10 @@ def test_removed_route_is_reported_if_a_script_still_requests_its_path(
     assert said(ask(Shop(has_login=False, answers=answers), before, api=service_stays)) == findings
 
 
-def test_lost_path_is_a_problem_once_and_then_a_warning_until_it_is_fixed(ask):
+def test_lost_path_is_a_problem_until_it_is_fixed(ask):
     lost = answering("/api", 404)
     later = ask(lost, ask(lost, ask(WITH_API)))
-    assert said(later) == [f"{ROUTE}: NoLongerServed (warning)"]
+    assert said(later) == [f"{ROUTE}: NoLongerServed"]
     assert said(ask(WITH_API, later)) == []
 
 
