@@ -145,7 +145,7 @@ def _generate_manifest(
             }
         if isinstance(value, list):
             return [generate(child, path) for child in value]
-        key = path[-2] if path[-1] == "value" and len(path) > 1 else path[-1]
+        key = path[-2] if path[-1] == "value" else path[-1]
         if path[0] == "binaryData" or (is_secret and path[0] == "data"):
             return encode_base64(choose(key))
         if path[-1] == "literals":
