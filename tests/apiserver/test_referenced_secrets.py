@@ -129,12 +129,14 @@ def test_the_read_only_role_gets_no_verdict_until_the_user_does_without_secrets(
     assert run(*COMMANDS[command], "--secrets=names", user="alice")[0] == 0
 
 
-def test_check_stays_green_with_the_read_only_role_but_does_not_say_backed_up(run):
-    status, output = run("check", "--no-logs", "--output=json", user="alice")
-    assert status == 0, output
-    assert "1 backed up" not in output
-    assert "Secret shop/restic could not be read" in output
-    assert "1 backed up" in run("check", "--no-logs", "--output=json")[1]
+@pytest.mark.parametrize(("user", "verdict"), [("alice", "unsupported"), ("", "pass")])
+def test_check_stays_green_with_the_read_only_role_but_does_not_pass_the_backup(run, user, verdict):
+    status, output = run("check", "--no-logs", "--output=json", user=user)
+    backups = next(
+        scenario for scenario in json.loads(output)["scenarios"] if scenario["id"] == "backups-work"
+    )
+    assert (status, backups["verdict"]) == (0, verdict)
+    assert ("Secret shop/restic could not be read" in output) == bool(user)
 
 
 @pytest.mark.usefixtures("named_secrets")
