@@ -30,7 +30,7 @@ from typing import Any
 from clusterspec.probes.waiting import Progress, Timeouts, eventually
 from clusterspec.reports import codec
 from clusterspec.reports.model import Scenario
-from clusterspec.state import atomic
+from clusterspec.state import atomic, permissions
 
 STOPPED = "! "
 
@@ -194,7 +194,8 @@ class SharedRunState:
         shutil.rmtree(self.folder, ignore_errors=True)
 
     def _create_folder(self) -> None:
-        self.folder.mkdir(mode=0o700, parents=True, exist_ok=True)
+        for folder in (self.folder.parent, self.folder):
+            permissions.create_folder(folder, permissions.PRIVATE_FOLDER)
         # It may already exist as the parent of another folder. Some volumes do not support permissions.
         with contextlib.suppress(OSError):
             self.folder.chmod(0o700)

@@ -2,10 +2,13 @@
 
 import os
 import stat
+import subprocess
+import sys
 from pathlib import Path
 
 import pytest
 
+from clusterspec import paths
 from clusterspec.nightly.publication import publish_reports
 from clusterspec.reports import archive, store
 from clusterspec.reports.model import Run
@@ -52,6 +55,22 @@ def write(*names):
 def test_new_run_directory_is_private():
     save_run("reports/out")
     assert (list_exposed(), stat.S_IMODE(Path("reports/out").stat().st_mode)) == ([], 0o700)
+
+
+def test_run_of_a_suite_creates_a_private_and_ignored_run_directory():
+    write("features/a.feature")
+    Path("features/a.feature").write_text(
+        '@conformance\nFeature: A\n  @id:a\n  Scenario: A\n    Then the name "localhost" resolves\n'
+    )
+    Path("conftest.py").write_text('pytest_plugins = ["clusterspec.plugin"]\n')
+    Path("inventory.toml").write_text('[cluster]\nname = "home"\nprovider = "none"\n')
+    environment = {**os.environ, "PYTHONPATH": str(paths.PACKAGE.parent)}
+    subprocess.run([sys.executable, "-m", "clusterspec", "run"], env=environment, check=True)
+    assert Path("reports/out/.gitignore").is_file()
+    assert {
+        stat.S_IMODE(path.stat().st_mode)
+        for path in (Path("reports/out"), *Path("reports/out/runs").iterdir())
+    } == {0o700}
 
 
 def test_runs_in_a_folder_with_other_uses_are_private_and_the_rest_is_unchanged():
