@@ -90,7 +90,7 @@ def test_anonymous_requests_and_unrestarted_pods_are_coverage_gaps(home):
     home.push(replace(HEALTHY, paths=("/", "/api"), callback=callback, registered=callback), "add an API")
     result = home.verify("--network=websites")
     assert (result["exit_status"], result["coverage"]["summary"]) == (
-        0,
+        2,
         "3 of 3 changed objects were not exercised",
     )
     coverage = index_coverage(result)

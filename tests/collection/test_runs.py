@@ -11,6 +11,7 @@ import pytest
 
 from clusterspec.health.scenarios.definitions import SCENARIOS
 from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.reports import store
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
@@ -113,7 +114,7 @@ def test_invalid_option_is_a_usage_error_before_anything_starts(
     assert said in result.stderr.str()
     assert "Traceback" not in result.stderr.str() + result.stdout.str()
     assert suite.built == 0
-    assert not list(suite.root.glob("reports/out/runs/*/run.json"))
+    assert not list(store.iter_tested_runs(suite.root / "reports/out"))
 
 
 REFUSING = """
