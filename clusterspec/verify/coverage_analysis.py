@@ -69,6 +69,12 @@ def measure_coverage(
             snapshot, activation, trace_usage(comparison.series.rewind() or comparison.before), advice
         )
         entries |= {change.object: removal_assessor.assess_removal(change) for change in removals}
+    reverted = comparison.series.records.keys() - comparison.series.differences.keys()
+    for ref, entry in entries.items():
+        if entry.level == "not-run" and identify(ref) in reverted:
+            entries[ref] = replace(
+                entry, level="ready", detail="is back in the state before an earlier change"
+            )
     _inherit_from_generated(entries, changes)
     edited = {identify(change.object) for change in current_changes}
     # Helm's command writes Secrets too, but only when a person runs it.

@@ -22,6 +22,7 @@ concurrency:
   cancel-in-progress: true
 env:
   SUITE: . # the folder with inventory.toml and conftest.py
+  CLUSTERSPEC_DOWNLOAD_PROGRAMS: "1" # kustomize and helm, if the runner lacks them
 jobs:
   bootstrap:
     runs-on: ubuntu-latest # has Docker, kind, kubectl, Kustomize, Helm and Chromium

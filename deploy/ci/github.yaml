@@ -27,6 +27,7 @@ jobs:
       - name: Check the decisions
         env:
           BASE: ${{ github.base_ref }}
+          CLUSTERSPEC_DOWNLOAD_PROGRAMS: "1" # kustomize and helm, if the runner lacks them
         run: |
           "$RUNNER_TEMP/clusterspec/bin/clusterspec" decisions --annotations=github --sarif="$RUNNER_TEMP/decisions.sarif" \
             ${BASE:+"--against=origin/$BASE"}

@@ -121,7 +121,8 @@ def test_the_command_changes_the_cluster_that_is_verified(way, verify, server, t
     named = {"context": "loopback", "kubeconfig": server.kubeconfig, "inventory": "home.toml"}[way]
     before = two_clusters.read_bytes()
     answer = verify(f"--{way}={named}", "--profile=none", *kubectl("create", "configmap", f"by-{way}"))
-    assert answer["verdict"] == "green"
+    assert answer["headline"] == "the change is not tested"
+    assert f"verify --{way}={named} --accept-changes`" in answer["undecided"][0]["message"]
     assert server.request("GET", f"/api/v1/namespaces/shop/configmaps/by-{way}")["kind"] == "ConfigMap"
     assert two_clusters.read_bytes() == before
 
