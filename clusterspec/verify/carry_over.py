@@ -164,11 +164,14 @@ class CarryOver:
             problems = [_faults.dismiss_provoked_suspect(entry, results) for entry in problems]
         problems, warnings = _faults.merge_by_fault(problems, warnings)
         carried_count = sum(entry.is_carried for entry in problems)
+        still_there = drop_reported(verification.still_there)
         return replace(
             verification,
             colour="red" if problems else verification.colour,
             problems=tuple(
-                replace(entry, is_new=not entry.is_carried and (entry.is_new or bool(carried_count)))
+                replace(
+                    entry, is_new=not entry.is_carried and bool(entry.is_new or carried_count or still_there)
+                )
                 for entry in problems
             ),
             carried=carried_count,
@@ -177,7 +180,7 @@ class CarryOver:
             unobserved=tuple(
                 replace(entry, cause=replace(entry.cause, revert="")) for entry in verification.unobserved
             ),
-            still_there=drop_reported(verification.still_there),
+            still_there=still_there,
             unrelated=drop_reported(verification.unrelated),
             mended=drop_reported(verification.mended),
             coverage=self._complete_coverage(verification.coverage, blamed),
