@@ -22,11 +22,10 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.nightly.install.plan import STATE_DIR, InstallPlan
 from clusterspec.probes.secret_stores import printed
 from clusterspec.resources import baseline
+from clusterspec.runner.scenario_ids import NEED_SECRETS
 
 CREDENTIALS_DIR = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"
-_NEED_SECRETS = ("backups-work", "moved-pods-start")
-"""The scenarios that make no claim without the Secrets of backups and workloads."""
 _MAX_BYTES = 1_000_000
 """The size limit of a ConfigMap or Secret in bytes, leaving room for the keys."""
 _SUITE_FILE_PATTERNS = ("*.py", "features/**/*", "steps/**/*")
@@ -136,7 +135,7 @@ def _adapt_pins(file: Path, *, reads_secrets: bool) -> str:
     lines = (paths.DEPLOY / "kubernetes/pod.pins").read_text(encoding="utf-8").splitlines()
     if not reads_secrets:
         lines += (
-            f"{name}: unsupported as seen in a run: the role may not read Secrets" for name in _NEED_SECRETS
+            f"{name}: unsupported as seen in a run: the role may not read Secrets" for name in NEED_SECRETS
         )
     for line in lines:
         text = text.replace(f"\n{line.partition(': ')[0]}: run\n", f"\n{line}\n")
