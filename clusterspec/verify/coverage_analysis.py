@@ -13,7 +13,7 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import Scenario, Verdict
 from clusterspec.verify import _batch, _outputs
-from clusterspec.verify._records import identify, is_derived
+from clusterspec.verify._records import Series, identify, is_derived
 from clusterspec.verify.activation import BATCH_KINDS, Activation, changes_behaviour
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.coverage import NO_BASELINE, Coverage, ObjectCoverage
@@ -69,12 +69,7 @@ def measure_coverage(
             snapshot, activation, trace_usage(comparison.series.rewind() or comparison.before), advice
         )
         entries |= {change.object: removal_assessor.assess_removal(change) for change in removals}
-    reverted = comparison.series.records.keys() - comparison.series.differences.keys()
-    for ref, entry in entries.items():
-        if entry.level == "not-run" and identify(ref) in reverted:
-            entries[ref] = replace(
-                entry, level="ready", detail="is back in the state before an earlier change"
-            )
+    _credit_reverts(entries, comparison.series)
     _inherit_from_generated(entries, changes)
     edited = {identify(change.object) for change in current_changes}
     # Helm's command writes Secrets too, but only when a person runs it.
@@ -85,6 +80,16 @@ def measure_coverage(
     )
     weakest_first = tuple(sorted(objects, key=lambda entry: (entry.strength, entry.object)))
     return replace(coverage, objects=weakest_first, advice=advice)
+
+
+def _credit_reverts(entries: dict[Ref, ObjectCoverage], series: Series) -> None:
+    """A revert restores a state that has been in use, so it needs no further evidence."""
+    reverted = series.records.keys() - series.differences.keys()
+    for ref, entry in entries.items():
+        if entry.level == "not-run" and identify(ref) in reverted:
+            entries[ref] = replace(
+                entry, level="ready", detail="is back in the state before an earlier change"
+            )
 
 
 def _is_side_effect(change: Difference) -> bool:

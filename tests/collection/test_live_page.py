@@ -71,7 +71,7 @@ def test_a_failed_bootstrap_is_shown_on_the_page_before_any_scenario_runs(suite:
     seen = (suite.root / "seen.html").read_text()
     assert "<title>Unfinished: 0 of 1 scenario decided" in seen
     assert "failed: unit &#39;etcd&#39; (layer 01-infrastructure) did not become ready" in seen
-    assert "<title>Red" in (suite.root / "reports/out/index.html").read_text()
+    assert "<title>Unknown" in (suite.root / "reports/out/index.html").read_text()
 
 
 @pytest.mark.parametrize("option", ["--no-report", "--as-check"])
