@@ -4,7 +4,7 @@ from collections.abc import Collection, Sequence
 from dataclasses import replace
 
 from clusterspec import text
-from clusterspec.changes import Difference, Fingerprint
+from clusterspec.changes import Difference, Fingerprint, admission
 from clusterspec.changes.dependencies import CONTROLLER_KINDS
 from clusterspec.changes.suspects import PathStartFinder
 from clusterspec.findings.ref import Ref
@@ -12,11 +12,13 @@ from clusterspec.health.secrets.unread import find_unread_secrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports.model import Scenario, Verdict
+from clusterspec.runner.scenario_ids import POD_DRY_RUN
 from clusterspec.verify import _batch, _outputs
 from clusterspec.verify._records import Series, identify, is_derived
 from clusterspec.verify.activation import BATCH_KINDS, Activation, changes_behaviour
 from clusterspec.verify.comparison import Comparison
 from clusterspec.verify.coverage import NO_BASELINE, Coverage, ObjectCoverage
+from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS
 from clusterspec.verify.usage import Usage
 from clusterspec.websites import promises
 
@@ -69,7 +71,10 @@ def measure_coverage(
             snapshot, activation, trace_usage(comparison.series.rewind() or comparison.before), advice
         )
         entries |= {change.object: removal_assessor.assess_removal(change) for change in removals}
-    _credit_reverts(entries, comparison.series)
+    is_admitted = POD_DRY_RUN not in new_failures and any(
+        result.id == POD_DRY_RUN and result.verdict in CONCLUSIVE_VERDICTS for result in scenarios
+    )
+    _credit_indirect_evidence(entries, changes, comparison.series, is_admitted=is_admitted)
     _inherit_from_generated(entries, changes)
     edited = {identify(change.object) for change in current_changes}
     # Helm's command writes Secrets too, but only when a person runs it.
@@ -82,14 +87,19 @@ def measure_coverage(
     return replace(coverage, objects=weakest_first, advice=advice)
 
 
-def _credit_reverts(entries: dict[Ref, ObjectCoverage], series: Series) -> None:
-    """A revert restores a state that has been in use, so it needs no further evidence."""
+def _credit_indirect_evidence(
+    entries: dict[Ref, ObjectCoverage], changes: Sequence[Difference], series: Series, *, is_admitted: bool
+) -> None:
+    """A revert restores a state that has been in use, and the dry run of the next pods uses admission control."""
     reverted = series.records.keys() - series.differences.keys()
-    for ref, entry in entries.items():
-        if entry.level == "not-run" and identify(ref) in reverted:
-            entries[ref] = replace(
-                entry, level="ready", detail="is back in the state before an earlier change"
-            )
+    for change in (change for change in changes if entries[change.object].level == "not-run"):
+        if identify(change.object) in reverted:
+            detail = "is back in the state before an earlier change"
+        elif is_admitted and admission.affects_admission(change):
+            detail = "rejects no further pod in a dry run"
+        else:
+            continue
+        entries[change.object] = replace(entries[change.object], level="ready", detail=detail)
 
 
 def _is_side_effect(change: Difference) -> bool:
