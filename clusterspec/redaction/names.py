@@ -40,7 +40,7 @@ _PUBLIC_KEY = re.compile(
     r"(?:authorized|cache|foreign|host|hot|idempotency|label|partition|primary|pub|public|sort|topology)_?keys?$"
 )
 _DESCRIPTION = re.compile(
-    r"_(?:algo(?:rithm)?|audiences?|class|count|date|days|description|dir|disabled|enabled|endpoint|expir[a-z]*|field"
+    r"_(?:algo|algorithm|audiences?|class|count|date|days|description|dir|disabled|enabled|endpoint|expir[a-z]*|field"
     r"|file|format|header|hint|host|hours|id|interval|issuer|iterations|label|length|lifetime|limit|memory|method"
     r"|minutes|mode|name|namespace|path|policy|port|provider|ref|scopes?|seconds|size|strategy|time|timeout|title|ttl"
     r"|type|uri|url|user|username|version)$|(?:^|_)(?:allow|disable|enable|max|min|random|require)_"

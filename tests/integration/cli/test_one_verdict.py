@@ -69,7 +69,7 @@ ENDINGS = {
         lambda one: append(one, "conftest.py", "\ndef pytest_collection():\n    killed()\n"),
         "unknown",
     ),
-    "a wrong inventory": (lambda one: append(one, "inventory.toml", "\n[clutser]\n"), "unknown"),
+    "a wrong inventory": (lambda one: append(one, "inventory.toml", "\n[nonsense]\n"), "unknown"),
     "no scenario": (lambda one: (one.folder / "features/responds.feature").unlink(), "unknown"),
 }
 
