@@ -37,7 +37,7 @@ class FailureRow:
     @property
     def page_failure(self) -> dict[str, str]:
         """The labelled texts of a failure in the browser; empty for any other failure."""
-        return _page_failure.describe_page_failure(self.result.scenario)
+        return _page_failure.read_page_failure(self.result.scenario)
 
 
 def build_rows(root_causes: Sequence[RootCause], folder: Path) -> list[FailureRow]:

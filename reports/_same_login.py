@@ -28,7 +28,8 @@ def rank_login_failure(cause: Cause | None) -> int | None:
     if cause is None or cause.suspect:
         return None
     if cause.blamed:
-        return _ONLY_STEP_KNOWN + _STAGES.index(cause.reason) if cause.reason in _STAGES else None
+        stage = _NOT_COMPLETED if cause.reason == "PasswordRefused" else cause.reason
+        return _ONLY_STEP_KNOWN + _STAGES.index(stage) if stage in _STAGES else None
     if cause.reason in LOGIN_FAILURES:
         return _NOBODY_CAN_SIGN_IN
     return _SHOWS_ERROR if cause.reason == _REFUSED else None

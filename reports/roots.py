@@ -23,6 +23,7 @@ from clusterspec.findings.slugs import format_reason
 from clusterspec.jsonobjects import mapping_or_empty
 from clusterspec.reports import (
     _negative_tests,
+    _page_failure,
     _same_fault,
     _same_login,
     _working_hosts,
@@ -427,6 +428,8 @@ def _build_root(
     cause: Cause | None,
 ) -> RootCause:
     first = group[0]
+    if cause and (journey := _page_failure.summarize_journey(first.scenario, cause)):
+        cause = replace(cause, message=journey)
     slug = cause.name if cause else _get_cause_slug(first.scenario)
     incident = (incidents.get(slug) or Incident(slug)) if slug else None
     if cause and incident:

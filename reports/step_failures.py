@@ -7,6 +7,7 @@ from collections.abc import Iterable
 
 from clusterspec import text
 from clusterspec.findings.rule import Rule
+from clusterspec.reports import _page_failure
 from clusterspec.reports._observed import introduce_value
 from clusterspec.reports.model import Cause
 from clusterspec.reports.scenario_result import ScenarioResult
@@ -58,6 +59,8 @@ def _is_own_finding(cause: Cause, result: ScenarioResult) -> bool:
     scenario = result.scenario
     if scenario.findings:
         return True
+    if cause.blamed and _page_failure.summarize_journey(scenario, cause):
+        return True  # the scenarios of one such cause have the same observation
     if cause.blamed:
         return any(step.blamed and step.blamed.message == cause.message for step in scenario.steps)
     # A step that fails with findings lists them. Each is printed as a cause, or as a part of one.

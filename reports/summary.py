@@ -6,6 +6,7 @@ The text says which hosts are down, which object is broken, why, and how to fix 
 from collections.abc import Iterator, Sequence
 
 from clusterspec import text
+from clusterspec.reports import _page_failure
 from clusterspec.reports.console import shorten_message
 from clusterspec.reports.digest import Digest
 from clusterspec.reports.model import Cause
@@ -35,7 +36,11 @@ def format_cause_line(root: RootCause) -> str:
     advice = root.incident.cure if root.incident else ""
     remediation = advice and f"{root.advice_label}: {text.ensure_full_stop(advice)}"
     revert = root.cause.revert and f"To revert it: `{root.cause.revert}`."
-    title = text.ensure_full_stop(f"{_truncate(root.title)}{count_suffix}")
+    subject = root.title
+    if _page_failure.summarize_journey(root.results[0].scenario, root.cause):
+        # A notification's title has room only for the beginning.
+        subject = f"{root.cause.message} ({root.cause.object}: {root.rule_name})"
+    title = text.ensure_full_stop(f"{_truncate(subject)}{count_suffix}")
     return " ".join(filter(None, (*failures, describe_outage([root]), title, change, revert, remediation)))
 
 

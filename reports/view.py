@@ -9,6 +9,7 @@ import hashlib
 from collections import Counter
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, replace
+from itertools import groupby
 from pathlib import Path
 
 from clusterspec import text
@@ -317,7 +318,7 @@ def _build_scenario_view(
         result=result,
         story=history,
         took=text.format_duration(scenario.seconds) if scenario.seconds else "",
-        steps=tuple(_build_step_view(step, result, reader) for step in scenario.steps),
+        steps=tuple(_build_step_view(step, result, reader) for step in _sort_as_run(scenario.steps)),
         observations=tuple(
             _build_observation_view(observation, scenario.started, "")
             for observation in scenario.observations
@@ -325,6 +326,19 @@ def _build_scenario_view(
         evidence=tuple(map(reader.show, scenario.attachments)),
         open=is_expanded or result.planned_passes,
     )
+
+
+def _sort_as_run(steps: tuple[Step, ...]) -> list[Step]:
+    """Move the groups of `afterwards` steps to the end, the last group first, which is how they run."""
+    groups = [
+        (is_late, [*group])
+        for is_late, group in groupby(steps, lambda step: step.text.startswith("afterwards"))
+    ]
+    ordered = (
+        *(group for is_late, group in groups if not is_late),
+        *(group for is_late, group in groups[::-1] if is_late),
+    )
+    return [step for group in ordered for step in group]
 
 
 def _build_step_view(step: Step, result: ScenarioResult, reader: AttachmentReader) -> StepView:

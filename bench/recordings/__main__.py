@@ -96,6 +96,8 @@ def _act(page: Page, actions: Sequence[str], word: str, folder: Path) -> None:
             with suppress(Error):  # the key has closed its frame
                 page.keyboard.press(argument)
             page.wait_for_timeout(4000 if argument == "F4" else 0)
+        elif verb == "open":
+            page.goto(_ORIGIN + argument)
         elif verb == "back":
             page.go_back()
         elif verb in {"point", "expect"}:
@@ -130,7 +132,10 @@ class _Trial:
         """Try the person's actions without the recorder, so that the application stays unseen."""
         with sync_playwright() as playwright:
             browser = playwright.chromium.launch(executable_path=shutil.which("chromium-headless-shell"))
-            page = browser.new_page(viewport={"width": 1200, "height": 620})
+            page = browser.new_page(
+                viewport={"width": 1200, "height": 620},
+                http_credentials={"username": "alice", "password": os.environ["TESTER_PASSWORD"]},
+            )
             page.goto(self.url)
             actions = [action for action in self.journey["actions"] if action != "press F4"]
             try:
@@ -190,7 +195,13 @@ class _Trial:
         return len(steps) + 1 - first
 
     def measure(self, proxy: _Proxy) -> dict[str, object]:
-        self.run("init", "init", self.url, ".", *(["--user", "alice"] if "login" in self.journey else []))
+        self.run(
+            "init",
+            "init",
+            self.url,
+            ".",
+            *(["--user", self.journey.get("user", "alice")] if "login" in self.journey else []),
+        )
         with (self.folder / "suite/inventory.toml").open("a") as inventory:
             inventory.write('\n[timeouts]\nwebsite_answers = "15s"\n')
         verdict = re.search(r"The replay (passes|stops at.*)", self.record())
@@ -200,10 +211,19 @@ class _Trial:
         statuses = [self.run(f"run-{number}", "run", "recorded")[0] for number in (1, 2)]
         result = {"replay": verdict and verdict[1], "runs": statuses, "owner": before}
         result["left_by_runs"] = [item for item in self.control("list") if item not in before]
-        proxy.is_refusing = True
+        # With an `error`, the write fails inside the application, and otherwise at the proxy.
+        error = self.journey.get("error", "")
+        proxy.is_refusing = not error
+        if error:
+            self.control("break")
         status, refused = self.run("refused", "run", "recorded")
+        if error:
+            self.control("repair")
         proxy.is_refusing = False
-        result["refused"] = {"status": status, "is_quoted": _ERROR.decode() in refused}
+        result["refused"] = {
+            "status": status,
+            "is_quoted": bool(re.search(error or _ERROR.decode(), refused)),
+        }
         _print_result(self.name, result)
         earlier, count = self.control("list"), self.write_failing_variants()
         _, output = self.run("failures", "run", "features/failures.feature", "-n", "0", "-v")
@@ -234,8 +254,11 @@ def main() -> None:
     with ExitStack() as stack:
         log = stack.enter_context((trial.folder / "application.log").open("w"))
         argv = [_HERE / "apps.sh", "start", args.name]
-        application = subprocess.Popen(argv, cwd=trial.folder / "data", stdout=log, stderr=log)
-        stack.callback(application.kill)
+        application = subprocess.Popen(
+            argv, cwd=trial.folder / "data", stdout=log, stderr=log, process_group=0
+        )
+        stack.enter_context(suppress(ProcessLookupError))
+        stack.callback(os.killpg, application.pid, signal.SIGKILL)  # some applications have workers
         proxy = stack.enter_context(_Proxy(("127.0.0.1", 8000), socketserver.BaseRequestHandler))
         proxy.exempt = trial.journey.get("exempt", proxy.exempt)
         threading.Thread(target=proxy.serve_forever, daemon=True).start()

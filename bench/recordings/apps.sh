@@ -2,6 +2,7 @@
 # The applications for `python -m bench.recordings`. Needs root and Debian 12. See ../README.md.
 #   apps.sh install               installs the applications into $WORK
 #   apps.sh start|seed|list NAME  in the data folder: serves on port 9000, adds the owner's item, or prints the stored items
+#   apps.sh break|repair NAME     makes the application's own storage refuse new items, or accept them again
 set -eu
 : "${WORK:?Set WORK to an empty folder}"
 PATH=$WORK/py/bin:$WORK/copyparty/bin:$WORK/jupyterlab/bin:$WORK/ihatemoney/bin:$WORK/debian/usr/bin:$PATH
@@ -14,6 +15,8 @@ install_all() {
   apt-get install -y --no-install-recommends --download-only -o "Dir::Cache::archives=$WORK" 'qbittorrent-nox=4.5.2*'
   for package in ./*.deb; do dpkg -x "$package" debian; done
   python3 -m venv py && py/bin/pip install sqlite-web==0.8.2 'django==5.2.*'
+  python3 -m venv zope && zope/bin/pip install Zope Paste
+  GOBIN=$WORK go install github.com/pocketbase/pocketbase/examples/base@v0.40.4
   npm install --ignore-scripts --prefix tiddlywiki tiddlywiki@5.4.1
   for package in copyparty==1.20.26 jupyterlab==4.6.6 ihatemoney==7.2.1; do
     python3 -m venv "${package%==*}" && "${package%==*}/bin/pip" install "$package"
@@ -98,6 +101,38 @@ start_django() {
 }
 seed_django() { query db.sqlite3 "INSERT INTO auth_group (name) VALUES ('Tax records')"; }
 list_django() { query db.sqlite3 'SELECT name FROM auth_group'; }
+
+refuse_inserts() { query "$1" "CREATE TRIGGER full BEFORE INSERT ON $2 BEGIN SELECT RAISE(ABORT, 'The table is full'); END"; }
+accept_inserts() { query "$1" 'DROP TRIGGER full'; }
+
+start_pocketbase() {
+  mkdir pb_migrations
+  echo 'migrate(app => app.save(new Collection({name: "notes", type: "base",
+    fields: [{name: "title", type: "text"}, {name: "body", type: "editor"}]})))' >pb_migrations/1_notes.js
+  "$WORK/base" --dir pb_data --migrationsDir pb_migrations superuser create alice@example.com "$TESTER_PASSWORD"
+  exec "$WORK/base" --dir pb_data --migrationsDir pb_migrations serve --http 127.0.0.1:9000
+}
+seed_pocketbase() { query pb_data/data.db "INSERT INTO notes (title) VALUES ('Tax records')"; }
+list_pocketbase() { query pb_data/data.db 'SELECT title FROM notes'; }
+break_pocketbase() { refuse_inserts pb_data/data.db notes; }
+repair_pocketbase() { accept_inserts pb_data/data.db; }
+
+start_zope() {
+  "$WORK/zope/bin/mkwsgiinstance" -d . -u "alice:$TESTER_PASSWORD"
+  sed -i 's/^port = .*/port = 9000/' etc/zope.ini
+  exec "$WORK/zope/bin/runwsgi" etc/zope.ini
+}
+seed_zope() { curl -fsS -u "alice:$TESTER_PASSWORD" -d 'id=taxes&title=Tax records' http://127.0.0.1:9000/manage_addFolder; }
+list_zope() {
+  "$WORK/zope/bin/python" -c "
+import ZODB, ZODB.FileStorage
+root = ZODB.DB(ZODB.FileStorage.FileStorage('var/Data.fs', read_only=True)).open().root()['Application']
+print(*(entry['id'] for entry in root._objects), sep='\\n')"
+}
+# The server may not let any of its files grow.
+find_zope() { ss -Hltnp 'sport = 9000' | grep -oP 'pid=\K\d+'; }
+break_zope() { prlimit --pid "$(find_zope)" "--fsize=$(stat -c %s var/Data.fs):unlimited"; }
+repair_zope() { prlimit --pid "$(find_zope)" --fsize=unlimited; }
 
 case $1 in
 install) install_all ;;

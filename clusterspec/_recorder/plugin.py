@@ -8,6 +8,7 @@ steps, `Replica` names their elements in an offline copy of the page, and `Write
 from __future__ import annotations
 
 import os
+import re
 import secrets
 import signal
 import tempfile
@@ -56,8 +57,11 @@ _KEYS = (
     "F7: undo the last step",
     "F4: {} the clean-up steps",
 )
-_READ_NAME_SCRIPT = """() => document.querySelector(
-    "meta[name=application-name], meta[property='og:site_name']")?.content || document.title"""
+_READ_NAME_SCRIPT = """() => [
+    document.querySelector("meta[name=application-name], meta[property='og:site_name']")?.content || document.title,
+    [...document.querySelectorAll("a, h1, h2, h3")].map(each => each.textContent.trim()),
+]"""
+_VERSION = re.compile(r"\s+v?\d+\.\d\S*.*")
 
 
 @dataclass(slots=True, eq=False)
@@ -151,8 +155,11 @@ def record_page(
 def _read_application_name(page: Page, writer: Writer) -> str:
     """Return the name in the page's title, unless it is a secret."""
     with suppress(BrowserError):
-        name = extract_application_name(str(page.evaluate(_READ_NAME_SCRIPT)))
-        return name if name and writer.can_name(name) else ""
+        title, headings = page.evaluate(_READ_NAME_SCRIPT)
+        name = _VERSION.sub("", extract_application_name(str(title)))
+        # A title may name only the page, which is then an entry of the navigation and the end of the URL.
+        is_page = name.lower() in re.split(r"[/#?=]", page.url.lower())[3:] and name in headings
+        return name if name and writer.can_name(name) and not is_page else ""
     return ""
 
 

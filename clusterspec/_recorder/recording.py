@@ -16,7 +16,7 @@ from clusterspec._recorder.naming import Replica, read_script, wrap_script
 from clusterspec._recorder.sentences import Step, Writer
 from clusterspec._recorder.transcript import Event, Transcript
 from clusterspec.jsonobjects import JsonObject, parse_json_object
-from clusterspec.probes.browser._writes import SAFE_METHODS
+from clusterspec.probes.browser.data_record import SAFE_METHODS
 from clusterspec.probes.browser.errors import BrowserError
 
 if TYPE_CHECKING:

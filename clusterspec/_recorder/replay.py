@@ -8,7 +8,8 @@ from typing import Any
 
 from clusterspec._recorder.plan import NO_CHECK, Plan, list_typed_texts
 from clusterspec._recorder.sentences import CLICK, SEES, Reference, Step, Writer
-from clusterspec.probes.browser import _activity, _interactions, elements
+from clusterspec.inventory.users import get_origin
+from clusterspec.probes.browser import _activity, _interactions, data_verdicts, elements
 from clusterspec.probes.browser._matches import Match, find_matches
 from clusterspec.probes.browser._page_text import has_words
 from clusterspec.probes.browser._urls import format_url
@@ -49,8 +50,8 @@ class Replay:
             importlib.import_module(f"clusterspec.steps.vocabulary.library.{name}")
         self._plan, self._writer, self._get_fixture, self._announce = plan, writer, get_fixture, announce
         self._journey: Journey = get_fixture("journey")
-        sessions: BrowserSessions = get_fixture("browser_sessions")
-        self._window = sessions.get_session(None).window
+        self._sessions: BrowserSessions = get_fixture("browser_sessions")
+        self._window = self._sessions.get_session(None).window
         self._unique = str(self._journey.get_value("unique"))
         self._result = ReplayResult()
 
@@ -58,20 +59,29 @@ class Replay:
         """Replay the journey, and its clean-up even if the journey stops."""
         plan, journey = self._plan, self._journey
         self._announce(f"Replaying in a new session; {{unique}} is {self._unique}.")
+        self._lend_credentials()
         has_passed = self._run_steps(plan.main) and self._check_writes()
         if has_passed:
             self._prove_storage()
         journey.final_checks.clear()
-        journey.has_failed, journey.is_cleaning_up = not has_passed, True
+        journey.has_failed, journey.record.is_cleaning_up = not has_passed, True
         has_cleanup = any(step.template for step in plan.cleanup)
         # Absence proves nothing on a page that would not list the data anyway.
         routes = [route for route in plan.routes if has_passed and self._find_shown(route, [plan.word])]
         is_clean = has_cleanup and self._run_steps(plan.cleanup)
         if is_clean and plan.word:
             is_clean = self._choose_check(routes) if has_passed else self._run_steps(plan.check)
-        if not is_clean and self._window.activity.has_written:
+        if not is_clean and data_verdicts.may_have_leftovers(journey.record, is_named=bool(plan.word)):
             self._result.leftover = f"The replay's data may be left behind; {{unique}} was {self._unique}."
         return self._result
+
+    def _lend_credentials(self) -> None:
+        """Let the steps use the secrets that were typed in the recording, at the sites that got them then."""
+        steps = self._plan.list_steps()
+        origins = sorted({get_origin(step.trace.url) for step in steps if step.trace.url.startswith("http")})
+        self._writer.format_steps(steps)
+        for value, name in self._writer.new_credentials.items():
+            self._journey.lend_credential(name, value, origins)
 
     def _run_steps(self, steps: list[Step]) -> bool:
         """Repair and run each step, until one fails. Return whether all have passed."""
@@ -118,13 +128,15 @@ class Replay:
         actions = [index for index, step in enumerate(main) if step.template]
         saving = [index for index in actions if main[index].trace.has_sent_own_data]
         try:
-            for check in self._journey.final_checks:
-                check()
+            self._sessions.require_writes()
         except AssertionError as error:
             self._stop(main, (saving or actions)[-1], self._explain(error, Step("")))
             return False
-        writes = self._window.activity.writes.writes
-        if saving and not any(self._unique in f"{write.url} {write.content}".lower() for write in writes):
+        record = self._journey.record
+        fates = {
+            data_verdicts.get_fate(record, typed) for typed in record.typed if self._unique in typed.text
+        }
+        if saving and fates == {data_verdicts.Fate.NOT_SENT}:
             self._stop(
                 main, saving[0], "in the recording this step sent the unique text, but now no request did"
             )

@@ -72,6 +72,20 @@ const listNeighbours = node => {
 
 const listSelectors = node => {
     const quote = value => `'${value.replace(/['\\"{}\n]/g, character => `\\${character.charCodeAt(0).toString(16)} `)}'`;
+    // These still say what an element is, unlike its position.
+    const listLastResorts = element => {
+        const tag = element.localName, icon = element.querySelector("img[alt], i[class], svg[class], span[class*=icon]");
+        const iconClass = [...icon?.classList ?? []].findLast(name => /^[a-z][\w]*-[\w-]+$/i.test(name) && !GENERATED.test(name));
+        const attributes = [...element.attributes]
+            .filter(({name, value}) => /^(data-(?!clusterspec)[\w-]+|formcontrolname|for|value|type)$/.test(name)
+                && /^[\w #./-]{1,40}$/.test(value) && !/\d/.test(value));
+        const address = /^[^#&]*\?[^#&\d]+(?=[&#]|$)/.exec(element.getAttribute("href") ?? "");
+        return [
+            ...attributes.map(({name, value}) => `${tag}[${name}=${quote(value)}]`),
+            ...address ? [`${tag}[href^=${quote(address[0])}]`] : [],
+            ...icon?.alt ? [`${tag}:has(img[alt=${quote(icon.alt)}])`] : iconClass ? [`${tag}:has(.${iconClass})`] : [],
+        ];
+    };
     const describe = element => {
         const attribute = name => element.getAttribute(name) ? [`${element.localName}[${name}=${quote(element.getAttribute(name))}]`] : [];
         const classes = [...element.classList].filter(name => /^[a-z][\w-]*$/i.test(name) && !GENERATED.test(name) && !STATE_CLASS.test(name));
@@ -81,6 +95,7 @@ const listSelectors = node => {
             ...["name", "aria-label", "title", "placeholder"].flatMap(attribute),
             ...classes.slice(0, 4).map(name => `${element.localName}.${name}`),
             ...element.getAttribute("href")?.includes("?") ? [] : attribute("href"),
+            ...element === node ? listLastResorts(element) : [],
         ];
     };
     const getOwner = element => element.parentElement ?? element.getRootNode().host;
@@ -93,7 +108,7 @@ const listSelectors = node => {
     };
     const paths = owners.map((owner, index) => [
         describe(owner)[0] ?? position(owner), ...owners.slice(0, index).reverse().map(position), position(node)].join(" > "));
-    return [...own, ...outer.flatMap(prefix => [...own.slice(0, 2), node.localName].map(suffix => `${prefix} ${suffix}`)), ...paths];
+    return [...own, ...outer.flatMap(prefix => [...own.slice(0, 4), node.localName].map(suffix => `${prefix} ${suffix}`)), ...paths];
 };
 
 // `exact` keeps the marked element itself, such as the row that must be hovered.

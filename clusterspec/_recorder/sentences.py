@@ -1,5 +1,6 @@
 """Formats recorded actions as Gherkin steps, escaping their arguments and replacing secrets with credentials."""
 
+import itertools
 import re
 import unicodedata
 from collections.abc import Callable, Collection
@@ -118,6 +119,8 @@ class Writer:
     ) -> None:
         self._redactor, self._unique_words, self._credentials = redactor, unique_words, credentials
         self._list_typed_secrets = list_typed_secrets
+        self.new_credentials: dict[str, str] = {}
+        """The name of each typed secret that the inventory lacks, by value. A replay uses these values."""
 
     def has_secret(self, text: str) -> bool:
         """Return whether a text contains a secret of the run, or one that the user has typed."""
@@ -210,11 +213,17 @@ class Writer:
         leaked_names = self._redactor.leaks(value.text.encode("utf-8", "backslashreplace"))
         label = "" if self.has_secret(value.field) else value.field
         name = next((name for name in leaked_names if name in self._credentials), "")
-        name = name or make_identifier(label) or "secret"
+        name = name or self._name_credential(value.text, make_identifier(label) or "secret")
         notes.append(
             f"this step needs [credentials.{name}] in the inventory, with the `hosts` that may receive it"
         )
         return f'"{{credentials.{name}}}"'
+
+    def _name_credential(self, secret: str, stem: str) -> str:
+        """Return the one name of a value, which no other value and no credential of the inventory has."""
+        taken = {*self._credentials, *self.new_credentials.values()}
+        candidates = (f"{stem}-{number}" if number > 1 else stem for number in itertools.count(1))
+        return self.new_credentials.setdefault(secret, next(name for name in candidates if name not in taken))
 
     def replace_unique(self, text: str, replacement: str) -> str:
         """Replace each unique word in a text."""
@@ -225,6 +234,7 @@ class Writer:
     def format_steps(self, steps: Collection[Step], previous_keyword: str = "") -> list[str]:
         """Return the lines of consecutive steps, in which `And` replaces a repeated keyword."""
         lines: list[str] = []
+        self.new_credentials = {}  # a value that was typed over gives up its name
         for step in steps:
             comments, text = self.format_step(step)
             lines += comments

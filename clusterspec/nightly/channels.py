@@ -222,7 +222,8 @@ class _Reporter:
         for address in addresses:
             findings = changes[address.fingerprint]
             if self.state.get_last_outcome(address.fingerprint) != nightly_run.outcome.word:
-                addresses_by_message.setdefault(outcome_only, []).append(address)
+                recovered = findings.mended if nightly_run.outcome is Outcome.GREEN else ()
+                addresses_by_message.setdefault(FindingComparison(mended=recovered), []).append(address)
             elif findings.new or findings.mended:
                 addresses_by_message.setdefault(findings, []).append(address)
             elif has_new_reminder:

@@ -54,9 +54,15 @@ def prepend_changes(nightly_run: NightlyRun, news: FindingComparison[RunFinding]
     if not (news.new or news.mended):
         return nightly_run
     parts = {"New": news.new, "Resolved": news.mended, "Still there": news.still_there}
-    lines = (f"{label}: {_format_findings(group)}." for label, group in parts.items() if group)
+    lines = (f"{label}: {_format_findings(group, nightly_run)}." for label, group in parts.items() if group)
     return replace(nightly_run, reasons=(*lines, *nightly_run.reasons))
 
 
-def _format_findings(group: Iterable[RunFinding]) -> str:
-    return text.join_with_and([str(finding) for finding in group])
+def _format_findings(group: Iterable[RunFinding], nightly_run: NightlyRun) -> str:
+    return text.join_with_and([_format_finding(finding, nightly_run) for finding in group])
+
+
+def _format_finding(finding: RunFinding, nightly_run: NightlyRun) -> str:
+    if finding.reason == _UNEXPLAINED and nightly_run.verdicts.get(finding.scenarios[0]) is Verdict.PASS:
+        return f"{finding.object} passes again"
+    return str(finding)

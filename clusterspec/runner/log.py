@@ -201,7 +201,9 @@ class ScenarioLog:
         elif isinstance(error, AssertionError):
             details, message = self._describe_assertion(verdicts.get_assertion_message(error), compared)
         self._update_step(verdict=verdicts.classify_error(error), error=message, **details)
-        if self.page_errors not in message and isinstance(error, AssertionError | CleanupFailed):
+        # A summary of the step omits why its wait ended early.
+        is_quoted = self.page_errors in message.partition("\ngave up early: ")[0]
+        if not is_quoted and isinstance(error, AssertionError | CleanupFailed):
             self._quote_page_errors()
         if finding := get_attached_finding(error):
             cause = finding_to_cause(replace(finding, message=_summarize_step(self.current)))

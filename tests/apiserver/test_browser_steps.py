@@ -104,7 +104,7 @@ CASES = {
         "fail: ",
     ),
     "typed-text": (f'{open_as_alice("/new")}; she sees "Draft" {SOON}', "fail: the page shows 'Draft'"),
-    "shown-cookie": (f'{open_as_alice("/cookie")}; she sees "Nothing" {SOON}', "fail: no picture of"),
+    "shown-cookie": (f'{open_as_alice("/cookie")}; she sees "Nothing" {SOON}', "fail: [redacted: the cookie"),
     "late-text": (
         f'{open_as_alice("/late")}; she does not see "Salary" {SOON}',
         "fail: does not show 'Salary'",
@@ -227,7 +227,7 @@ def test_no_credential_follows_a_redirect(run: FinishedRun) -> None:
 
 def test_failure_has_a_screenshot(run: FinishedRun) -> None:
     assert "window 1 (alice).png" in json.dumps(run.scenarios["not-denied"])
-    assert "no picture of the action" in json.dumps(run.scenarios["shown-cookie"])
+    assert "after the action.jpg" in json.dumps(run.scenarios["shown-cookie"])
     assert "image/png" not in json.dumps(run.scenarios["shown-cookie"])
 
 

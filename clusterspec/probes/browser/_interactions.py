@@ -6,6 +6,7 @@ ineffective, such as a click on plain text, waits for the page to react.
 
 from __future__ import annotations
 
+import re
 import time
 from collections.abc import Callable, Generator
 from contextlib import contextmanager, suppress
@@ -14,11 +15,12 @@ from typing import TYPE_CHECKING, Literal, cast
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser import _accessibility, elements, page_checks
 from clusterspec.probes.browser._dom import build_script
-from clusterspec.probes.browser._matches import Match, accept_dialogs, find_matches
+from clusterspec.probes.browser._matches import Match, accept_dialogs, find_matches, hover_to_reveal
 from clusterspec.probes.browser._page_text import has_words, list_loaded_frames
 from clusterspec.probes.browser._urls import format_url
 from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
 from clusterspec.probes.browser.page_checks import PageCheck
+from clusterspec.probes.browser.page_secrets import Field
 from clusterspec.redaction import _excerpts
 
 if TYPE_CHECKING:
@@ -35,7 +37,10 @@ _POLL_MILLISECONDS = 50
 _TRIAL_MILLISECONDS = 2000
 _SUGGESTION_SECONDS = 1.0
 """The delay before suggestions are first built, and between updates. Reading the accessibility tree is slow."""
-_MAX_NAME_LENGTH = 80
+_HOVER_DELAY_SECONDS = 0.3
+"""A menu that is still opening would close if the pointer moved at once."""
+_MAX_NAME_LENGTH, _MAX_LISTED = 80, 4
+_SEARCH_FIELD = re.compile(r"search|filter|\bfind\b|^q$", re.IGNORECASE)
 _IS_DENIED_FOCUS_SCRIPT = build_script("""(field, isInert) => {
     const dialogs = listDialogs().filter(dialog => !contains(dialog, field));
     field.focus();
@@ -49,7 +54,7 @@ _HAS_ACCEPTED_TEXT_SCRIPT = build_script(r"""(field, [text, previous]) => {
     return value.trim() !== "" && (value !== previous || contains(field, focused))
         || isEditable(focused) && simplify(readValue(focused)).includes(simplify(text));
 }""")
-_READ_VALUE_SCRIPT = build_script("field => readValue(field)")
+_DESCRIBE_FIELD_SCRIPT = build_script("field => describeField(field)")
 _HAS_ACCEPTED_KEYS_SCRIPT = build_script("""(field, [text, previous]) => !field.isConnected
     || !contains(field, getFocused())
     || (readValue(field) === previous ? previous === text : !field.validity?.badInput)""")
@@ -73,8 +78,20 @@ _EXPLAIN_MISS_SCRIPT = build_script(f"""element => {{
         : contains(hit, element) ? `it is clipped or ignores the pointer, so ${{describeTag(hit)}} would get the click`
         : `it is covered by ${{describeTag(hit)}}`;
 }}""")
-_GET_FILE_FIELD_SCRIPT = f"""element => element.type === "file" ? element
-    : [({_GET_HIT})(element)].find(hit => hit?.type === "file")"""
+_IS_MISSED_SCRIPT = build_script(f"element => !contains(element, ({_GET_HIT})(element))")
+# Returns the lines of the smallest ancestor that has other text than the element's.
+_LIST_NEIGHBOURS_SCRIPT = build_script(r"""element => listAncestors(element).slice(1)
+    .map(each => listDescendants(each).filter(part => !part.children.length && !contains(element, part)
+        && isShown(part))
+        .map(part => tidy(readText(part, "textarea, select, button"))).filter(Boolean))
+    .find(texts => texts.length)?.slice(0, 20) ?? []""")
+# A label that is not connected to its file field opens no chooser, so the only such field beside it counts too.
+_GET_FILE_FIELD_SCRIPT = build_script(f"""element => {{
+    const hit = element.type === "file" ? element : ({_GET_HIT})(element);
+    if (hit?.type === "file") return hit;
+    const groups = element.closest("a, button, [role=button]") ? [] : listAncestors(element).slice(1, 3);
+    return groups.map(group => group.querySelectorAll("input[type=file]")).find(fields => fields.length === 1)?.[0];
+}}""")
 _NAME_DIALOGS_SCRIPT = build_script("() => listDialogs().map(nameDialog)")
 _NAME_DIALOG_BUTTONS_SCRIPT = build_script("""() => listDialogs().slice(0, 1).flatMap(listDescendants)
     .filter(each => each.matches("button, [role=button]") && isShown(each))
@@ -118,18 +135,31 @@ class ElementSearch:
         self._is_selector, self._may_be_covered = is_selector, may_be_covered
         self._problem = self._hints = ""
         self._hinted_at = time.monotonic()
+        self._hover_at = time.monotonic() + _HOVER_DELAY_SECONDS
 
     def is_complete(self) -> bool:
         """Search the page once. Raises BrowserError during a navigation."""
         page, self._problem = self._window.page, page_checks.STILL_LOADING
         page.wait_for_load_state("domcontentloaded")
         matches = find_matches(page, self._kind, self._name, self._near, is_selector=self._is_selector)
+        is_hidden = not matches or (
+            len(matches) == 1
+            and matches[0].may_be_out_of_reach
+            and not (matches[0].dialog or self._may_be_covered)
+            and matches[0].locator.evaluate(_IS_MISSED_SCRIPT)
+        )
+        if is_hidden and (matches or time.monotonic() >= self._hover_at):
+            hover_to_reveal(page, self._kind, self._name, self._near, is_selector=self._is_selector)
+            self._hover_at = time.monotonic() + _SUGGESTION_SECONDS
+            matches = find_matches(page, self._kind, self._name, self._near, is_selector=self._is_selector)
         if len(matches) == 1:
             self.match = matches[0]
             self._problem = "" if self._may_be_covered else _explain_obstacle(self.match, self._kind)
             return not self._problem
         verb = "match" if self._is_selector else "have that name"
-        self._problem = f'{len(matches)} elements {verb}; choose one with `next to "TEXT"`' if matches else ""
+        self._problem = (
+            f"{len(matches)} elements {verb}: {_tell_apart(matches, self._near)}" if matches else ""
+        )
         return False
 
     def explain_problem(self, screen: Screen) -> str:
@@ -144,7 +174,7 @@ class ElementSearch:
     def _build_hints(self) -> str:
         page = self._window.page
         if self._near and find_matches(page, self._kind, self._name, is_selector=self._is_selector):
-            return f" next to {self._near!r}, only elsewhere"
+            return f" in the row or section of {self._near!r}, only elsewhere"
         suggestions = (
             "" if self._is_selector else _accessibility.suggest_controls(page, self._kind, self._name)
         )
@@ -153,6 +183,19 @@ class ElementSearch:
             buttons = ", ".join(map(_quote, page.evaluate(_NAME_DIALOG_BUTTONS_SCRIPT)))
             suggestions = buttons and f"its buttons are {buttons}"
         return describe_open_dialog(page) + (f"; {suggestions}" if suggestions else "")
+
+
+def _tell_apart(matches: list[Match], near: str) -> str:
+    """List the first matches, each with a text that only its own surroundings have."""
+    texts: list[list[str]] = [
+        match.locator.evaluate(_LIST_NEIGHBOURS_SCRIPT) for match in matches[:_MAX_LISTED]
+    ]
+    choices: list[str] = []
+    for match, own in zip(matches, texts, strict=False):
+        others = {text for other in texts if other is not own for text in other[: len(own)]}
+        nearest = next((text for text in own if text != near and text not in others), "")
+        choices.append(f"{match.tag} next to {_quote(nearest)}" if nearest else match.tag)
+    return f'{", ".join(choices)}; choose one with `next to "TEXT"` or `the element "CSS"`'
 
 
 def _explain_obstacle(match: Match, kind: Kind) -> str:
@@ -185,7 +228,7 @@ def _explain_obstacle(match: Match, kind: Kind) -> str:
 
 
 def _find_file_field(element: Locator) -> ElementHandle | None:
-    """Return the element if it is a file field, or else the transparent file field that covers it."""
+    """Return the element if it is a file field, or else the file field that covers it or that it labels."""
     return element.evaluate_handle(_GET_FILE_FIELD_SCRIPT).as_element()
 
 
@@ -280,21 +323,26 @@ def click(window: Window, match: Match, button: Literal["left", "right"] = "left
         raise ActionFailed(f"{problem}; {suggestions}" if suggestions else problem)
 
 
-def fill(window: Window, field: ElementHandle, text: str, previous_value: str) -> None:
+def fill(window: Window, field: ElementHandle, text: str, match: Match) -> None:
     """Replace a field's text. Raises ActionFailed if the field does not take it and the page does not react."""
-    window.activity.add_typed_text(text)
+    _note_text(window, text, Field(match.value, match.names, match.is_marked_secret))
     field.fill(text)
-    _require_text_taken(window, field, _HAS_ACCEPTED_TEXT_SCRIPT, text, previous_value)
+    _require_text_taken(window, field, _HAS_ACCEPTED_TEXT_SCRIPT, text, match.value)
+
+
+def _note_text(window: Window, text: str, field: Field) -> None:
+    is_search = any(map(_SEARCH_FIELD.search, field.names))
+    window.activity.record.add_text(text, "secret" if field.is_secret else "search" if is_search else "text")
 
 
 def type_in_field(window: Window, text: str) -> None:
     """Type into the focused field. Raises ActionFailed if it takes none of the text and the page does not react."""
     field = get_focused_element(window.page)
-    previous_value = field.evaluate(_READ_VALUE_SCRIPT)
-    window.activity.add_typed_text(text)
+    facts = Field(*field.evaluate(_DESCRIBE_FIELD_SCRIPT))
+    _note_text(window, text, facts)
     window.page.keyboard.type(text)
     if text.strip():
-        _require_text_taken(window, field, _HAS_ACCEPTED_KEYS_SCRIPT, text, previous_value)
+        _require_text_taken(window, field, _HAS_ACCEPTED_KEYS_SCRIPT, text, facts.value)
 
 
 def _require_text_taken(window: Window, field: ElementHandle, script: str, text: str, previous: str) -> None:

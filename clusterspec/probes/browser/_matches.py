@@ -4,12 +4,13 @@ from __future__ import annotations
 
 import re
 import unicodedata
-from collections.abc import Generator, Iterator
-from contextlib import contextmanager
+from collections.abc import Generator, Iterator, Sequence
+from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import reduce
 from typing import TYPE_CHECKING, Literal
 
+from clusterspec.probes.browser import rows
 from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._page_text import list_loaded_frames
 from clusterspec.probes.browser.errors import BrowserError
@@ -31,15 +32,12 @@ _EDITABLE = "input, textarea, [contenteditable]"
 _ROWS = "tr, li, article, section, form, fieldset, dialog, div"
 _INVALID_SELECTOR = re.compile(r"while parsing (?:css )?selector|not a valid selector|Unknown engine")
 _ROW_CONTROLS = frozenset({"button or link", "element", "checkbox"})
-# A sibling with the text is another item if both are rows of the same shape, or if it has a hidden twin of the control.
-_IS_IN_ANOTHER_ROW_SCRIPT = build_script("""([control], text) => listAncestors(control).some(row => {
-    const hasText = each => tidy(each.textContent).includes(tidy(text));
-    const isTwin = each => describeTag(each) === describeTag(control) && each.textContent === control.textContent;
-    const readShape = each => [each, ...each.children].slice(0, 2).map(part => part.localName).join();
-    return !hasText(row) && [...row.parentNode.children].some(other => readShape(other) === readShape(row)
-        && hasText(other)
-        && (row.matches("tr, li, [role=row], [role=listitem]") && row !== control && readText(row).trim()
-            !== readText(control).trim() || listDescendants(other).some(isTwin)));
+_MAX_HOVERS, _HOVER_MS = 3, 1000
+_FIND_HOVERABLE_SCRIPT = build_script("""element => listAncestors(element).slice(0, -2).find(each => {
+    if (!isShown(each)) return false;
+    each.scrollIntoViewIfNeeded();
+    const {x, y, width, height} = each.getBoundingClientRect();
+    return contains(each, each.getRootNode().elementFromPoint(x + width / 2, y + height / 2));
 })""")
 _INSPECT_SCRIPT = build_script("""elements => elements.map((element, index) => {
     const facts = {href: element.getAttribute("href"), tag: describeTag(element)};
@@ -61,6 +59,8 @@ _INSPECT_SCRIPT = build_script("""elements => elements.map((element, index) => {
         cover: cover ? describeTag(cover) : hit && dialog && !contains(element, hit) ? describeTag(dialog) : "",
         may_be_out_of_reach: !contains(element, hit) || window !== top,
         value: readValue(element),
+        names: takesText(element) ? [...listFieldNames(element), element.type ?? "", element.role ?? ""] : [],
+        is_marked_secret: isMarkedSecret(element),
     };
 })""")
 
@@ -76,6 +76,7 @@ class Match:
         is_dialog_blocking: Whether that dialog is modal, or lies over the element.
         cover: The element that may receive a click instead, or "".
         may_be_out_of_reach: Whether a click at the element's centre is not known to reach it without scrolling.
+        names: For a field, its labels, its name, its type and its role.
 
     """
 
@@ -91,6 +92,8 @@ class Match:
     cover: str = ""
     value: str = field(default="", repr=False)
     may_be_out_of_reach: bool = False
+    names: Sequence[str] = ()
+    is_marked_secret: bool = False
 
 
 def find_matches(
@@ -100,8 +103,10 @@ def find_matches(
     try:
         for frame in list_loaded_frames(page):
             for locator in [_select(frame, kind, name)] if is_selector else _list_locators(frame, kind, name):
-                matches = _inspect(_restrict_to_row(frame, locator, near) if near else locator, name)
-                if matches and not (near and kind in _ROW_CONTROLS and _is_in_another_row(matches, near)):
+                matches = _inspect(
+                    _restrict_to_row(frame, locator, kind, name, near) if near else locator, name
+                )
+                if matches:
                     return matches
     except BrowserError as error:  # usually, the page is navigating
         if is_selector and _INVALID_SELECTOR.search(str(error)):
@@ -120,14 +125,43 @@ def _select(frame: Frame, kind: Kind, selector: str) -> Locator:
     return locator if kind == "file field" else locator.filter(visible=True)
 
 
-def _restrict_to_row(frame: Frame, locator: Locator, text: str) -> Locator:
-    rows = frame.locator(_ROWS).filter(has=frame.get_by_text(text, exact=True)).filter(has=locator)
-    return rows.filter(has_not=rows).locator(locator)
+def _restrict_to_row(frame: Frame, locator: Locator, kind: Kind, name: str, text: str) -> Locator:
+    sections = frame.locator(_ROWS).filter(has=frame.get_by_text(text, exact=True)).filter(has=locator)
+    candidates = sections.filter(has_not=sections).locator(locator)
+    if kind not in _ROW_CONTROLS or all(belongs := rows.check_membership(candidates, name, text)):
+        return candidates
+    kept = (candidates.nth(index) for index, is_member in enumerate(belongs) if is_member)
+    return reduce(lambda left, right: left.or_(right), kept, frame.locator(":not(*)"))
 
 
-def _is_in_another_row(matches: list[Match], text: str) -> bool:
-    """Return whether the only match belongs to another item, as when a list shows controls only under the pointer."""
-    return len(matches) == 1 and matches[0].locator.evaluate_all(_IS_IN_ANOTHER_ROW_SCRIPT, text)
+def hover_to_reveal(page: Page, kind: Kind, name: str, near: str, *, is_selector: bool) -> None:
+    """Move the pointer to the row of a control that may only appear under it, however the page hides it."""
+    for frame in list_loaded_frames(page) if kind in _ROW_CONTROLS else ():
+        if near:
+            anchors = frame.get_by_text(near, exact=True).filter(visible=True)
+        elif is_selector:
+            anchors = frame.locator(f"css={name}")
+        else:
+            pattern = _compile_name(name)
+            anchors = (
+                frame.get_by_label(pattern).or_(frame.get_by_title(pattern)).or_(frame.get_by_text(pattern))
+            )
+        count = anchors.count()
+        if not (count or near) and (word := rows.OWN_WORD.search(name)):  # a script may add the control
+            anchors = frame.get_by_text(word[0]).filter(visible=True)
+            count = anchors.count()
+        elif count > 1 and not near:
+            continue  # the step does not say which row it means
+        for index in range(min(count, _MAX_HOVERS)):
+            with suppress(BrowserError):  # it is covered, or has gone
+                if (
+                    row := anchors.nth(index)
+                    .evaluate_handle(_FIND_HOVERABLE_SCRIPT, timeout=_HOVER_MS)
+                    .as_element()
+                ):
+                    row.hover(timeout=_HOVER_MS)
+                    if find_matches(page, kind, name, near, is_selector=is_selector):
+                        return
 
 
 def _inspect(locator: Locator, name: str) -> list[Match]:
@@ -155,6 +189,7 @@ def _list_locators(frame: Frame, kind: Kind, name: str) -> Iterator[Locator]:
             yield reduce(lambda left, right: left.or_(right), others)
             yield titled.and_(frame.locator("a[href], button, [role=button]"))
             yield _get_by_name_with_shortcut(frame, name)
+            yield _get_by_repeated_name(frame, name)
             yield by_text
             yield titled
         case "element":
@@ -185,6 +220,12 @@ def _get_by_name_with_shortcut(frame: Frame, name: str) -> Locator:
     pattern = _compile_name(name, f"(?:{_SHORTCUT}|{_ACCESS_KEY})")
     in_menu = frame.get_by_role("menuitem", name=_compile_name(name, f"(?:{_SHORTCUT}|{_MENU_KEY})"))
     return in_menu.or_(frame.get_by_role("button", name=pattern)).or_(frame.get_by_role("link", name=pattern))
+
+
+def _get_by_repeated_name(frame: Frame, name: str) -> Locator:
+    """Find a control whose icon repeats its text, which makes its accessible name "Browse Browse"."""
+    pattern = _compile_name(f"{name} {name}")
+    return frame.get_by_role("button", name=pattern).or_(frame.get_by_role("link", name=pattern))
 
 
 def _compile_name(name: str, suffix: str = "") -> re.Pattern[str]:

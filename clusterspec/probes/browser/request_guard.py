@@ -31,6 +31,9 @@ class RequestGuard:
         self._devtools: Any = page.context.new_cdp_session(page)
         self._devtools.on("Fetch.requestPaused", self._inspect_request)
         self._devtools.send("Fetch.enable")
+        # A service worker would send the page's requests where this session cannot see them.
+        self._devtools.send("Network.enable")
+        self._devtools.send("Network.setBypassServiceWorker", {"bypass": True})
 
     def close(self) -> None:
         """Stop inspecting requests."""

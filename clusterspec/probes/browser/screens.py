@@ -167,6 +167,9 @@ class Window:
         status: The HTTP status of the latest page; 0 before the first response.
         failure: Why the latest page failed to load, or "".
         was_redirected: Whether a redirect led to the latest page.
+        loaded_at: The Unix time at which a GET request to the server began to load the latest page, or else 0.
+        is_cached: Whether a service worker has supplied that page.
+        last_fetched_url: The URL of the latest page that came from a GET request.
         failed_script_request: The URL of a request by the latest page's scripts that got a server error, or "".
         error_responses: The latest requests of any kind that got a status of 400 or higher.
         activity: The alerts, toasts and failed requests so far.
@@ -178,7 +181,9 @@ class Window:
         self.visited: list[str] = []
         self.status = 0
         self.failure = self.failed_script_request = ""
-        self.was_redirected = False
+        self.was_redirected = self.is_cached = False
+        self.loaded_at, self.last_fetched_url = 0.0, ""
+        self._navigated_at = 0.0
         self.error_responses: deque[str] = deque(maxlen=_MAX_ERROR_RESPONSES)
         self._pending: dict[Request, float] = {}
         self._snapshot_handle: JSHandle | None = None
@@ -196,9 +201,8 @@ class Window:
     @property
     def page(self) -> Page:
         """The newest window that is open."""
-        return next(
-            (page for page in reversed(self.visitor.context.pages) if not page.is_closed()), self.visitor.page
-        )
+        pages = (page for page in reversed(self.visitor.context.pages) if page is not self.activity.side_tab)
+        return next((page for page in pages if not page.is_closed()), self.visitor.page)
 
     @property
     def is_loading(self) -> bool:
@@ -275,7 +279,10 @@ class Window:
         ]
 
     def _on_request(self, request: Request) -> None:
+        if request.service_worker or self.activity.is_aside(request):
+            return
         if _is_page_navigation(request):
+            self._navigated_at = time.time()
             self.visited.append(request.url)
             # Requests from the previous page may never finish after a navigation.
             self._pending.clear()
@@ -291,7 +298,13 @@ class Window:
             self._pending[request] = time.monotonic()
 
     def _on_response(self, response: Response) -> None:
+        if self.activity.is_aside(response.request):
+            return
         if _is_page_navigation(response.request):
+            is_fetched = response.request.method == "GET"
+            self.loaded_at = self._navigated_at if is_fetched else 0.0
+            self.last_fetched_url = response.url if is_fetched else self.last_fetched_url
+            self.is_cached = response.from_service_worker
             self.status, self.failure, self._read_count = response.status, "", 0
             self.was_redirected, self.failed_script_request = response.request.redirected_from is not None, ""
         elif response.request in self._pending and response.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
@@ -308,7 +321,8 @@ class Window:
 
     def _on_request_failed(self, request: Request) -> None:
         self._on_request_finished(request)
-        if _is_page_navigation(request) and "ERR_ABORTED" not in (request.failure or ""):
+        is_aborted = "ERR_ABORTED" in (request.failure or "") or self.activity.is_aside(request)
+        if _is_page_navigation(request) and not is_aborted:
             self.failure = f"{strip_query(request.url)} does not load: {request.failure}"
 
 
@@ -321,7 +335,7 @@ def _is_abandoned(request: Request) -> bool:
 
 def _is_page_navigation(request: Request) -> bool:
     """Return whether a request is a top-level navigation. A new window's first request has no frame yet."""
-    if not request.is_navigation_request():
+    if not request.is_navigation_request() or request.service_worker:
         return False
     with suppress(BrowserError):
         return request.frame.parent_frame is None

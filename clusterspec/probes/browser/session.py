@@ -314,7 +314,6 @@ def _open_context(chromium: Chromium, relay: SocksRelay, state: StorageState | N
         proxy={"server": relay.server, "bypass": "<-loopback>"},
         viewport=_VIEWPORT,  # pyright: ignore[reportArgumentType] - a ViewportSize is a dictionary
         locale="en-US",
-        service_workers="block",
         storage_state=state,
     )
 

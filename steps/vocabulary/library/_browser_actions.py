@@ -5,6 +5,7 @@ from contextlib import AbstractContextManager
 from functools import partial
 
 from clusterspec.probes.browser import _interactions, elements
+from clusterspec.probes.browser._matches import hover_to_reveal
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.library._browser_elements import (
     ELEMENT,
@@ -49,6 +50,7 @@ def _as_action(
 def press_keys(browser_sessions: BrowserSessions, user: str | None, keys: str) -> None:
     """Press a [key](https://playwright.dev/python/docs/api/class-keyboard#keyboard-press) in the focused element."""
     session = browser_sessions.get_session(user)
+    browser_sessions.check_keys(session, keys)
     with _as_action(browser_sessions, session, f"{keys} can be pressed"):
         _interactions.press_keys(session.window.page, keys)
 
@@ -74,7 +76,7 @@ def type_text(journey: Journey, browser_sessions: BrowserSessions, user: str | N
             # Single keys could reach the next page, or another host.
             field = _interactions.get_focused_element(window.page)
             text = expand_input(journey, window.page, field, value)
-            window.activity.writes.add_text(text)
+            journey.record.add_text(text, "secret")
             field.evaluate(
                 "(field, text) => field.ownerDocument.execCommand('insertText', false, text)", text
             )
@@ -194,12 +196,16 @@ def click_optional_element(
 ) -> None:
     """Click an element if it appears within 2 seconds after the page has loaded, or the time after `within`."""
     window = browser_sessions.get_session(user).window
-    texts = [_expand_name(journey, text) for text in (name, near)]
-    if _interactions.wait_briefly(
-        window,
-        lambda: elements.find_elements(window.page, "button or link", *texts, is_selector=bool(by_selector)),
-        _get_seconds(journey, within),
-    ):
+    texts = _expand_name(journey, name), _expand_name(journey, near)
+
+    def is_present() -> bool:
+        if near:
+            hover_to_reveal(window.page, "button or link", *texts, is_selector=bool(by_selector))
+        return bool(
+            elements.find_elements(window.page, "button or link", *texts, is_selector=bool(by_selector))
+        )
+
+    if _interactions.wait_briefly(window, is_present, _get_seconds(journey, within)):
         with use_match(browser_sessions, user, "button or link", name, near, by_selector) as (_, match):
             _interactions.click(window, match)
 

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import re
+import time
 from collections.abc import Iterator
 from http import HTTPStatus
 from typing import TYPE_CHECKING
@@ -12,6 +13,7 @@ from clusterspec.probes.browser import elements, page_checks, page_secrets
 from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._matches import has_row
 from clusterspec.probes.browser._page_text import ELEMENT_EDGE, list_loaded_frames, read_page_texts
+from clusterspec.probes.browser.data_record import Sighting
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library._browser_elements import NEXT_TO, reject_blank
@@ -81,6 +83,12 @@ def check_element(
 
     expected = f"the page {'does not show' if absent else 'shows'} the element {selector!r}"
     browser_sessions.wait_until(session, expected, explain_problem, within, HOLD_SECONDS if absent else 0.0)
+    if (
+        not (absent or journey.is_cleaning_up) and journey.record.alerts
+    ):  # the element may be an expected error
+        for match in elements.find_elements(window.page, "element", selector, row_text, is_selector=True)[:1]:
+            for text in match.all_inner_texts():
+                journey.record.sightings.append(Sighting(text, "message", time.time(), is_expected=True))
 
 
 def _validate_pattern(arguments: Arguments) -> None:

@@ -1,5 +1,6 @@
 """Browser steps that sign users in and out, and check who is denied."""
 
+import time
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
@@ -180,6 +181,7 @@ def check_access_denied(
     text = journey.expand_text(text or "")
     explain = partial(_explain_no_denial, browser_sessions, session, url, text)
     browser_sessions.wait_until(session, "access is denied", explain, within, HOLD_SECONDS)
+    journey.record.denials.append(time.time())
     if session.is_signed_in and session.login:
         # The positive control: an ended session or a block of this address is refused everywhere.
         problem = user_login.explain_lost_session(session.window, replace(session.login, denial_text=text))

@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import mimetypes
+import time
 import unicodedata
 from http import HTTPStatus
 from pathlib import Path
@@ -11,17 +12,17 @@ from typing import TYPE_CHECKING
 import pytest
 
 from clusterspec import suites
-from clusterspec.probes.browser import _interactions, elements, page_checks
+from clusterspec.probes.browser import _interactions, elements, fresh_loads, page_checks, refused_writes, rows
 from clusterspec.probes.browser._page_text import has_words, may_have_words, read_page_texts, shows_result
-from clusterspec.probes.browser._writes import Write, WritePattern
+from clusterspec.probes.browser.data_record import Sighting, WritePattern
 from clusterspec.probes.browser.screens import Screen
+from clusterspec.steps.vocabulary.library import data_checks
 from clusterspec.steps.vocabulary.library._browser_elements import (
     ELEMENT,
     expand_input,
     reject_blank,
     use_match,
 )
-from clusterspec.steps.vocabulary.library._write_check import describe_failure, list_failed_writes
 from clusterspec.steps.vocabulary.library.browser_access import ACTOR_OR_VISITOR, HOLD_SECONDS
 from clusterspec.steps.vocabulary.library.browser_sessions import BrowserSessions
 from clusterspec.steps.vocabulary.library.declaration import (
@@ -64,8 +65,8 @@ def open_page(
 def _reload_page(journey: Journey, browser_sessions: BrowserSessions, user: str | None) -> None:
     """Let the page finish saving, and open its URL again. A text that is still there was stored. No form is resent."""
     session = browser_sessions.get_session(user)
-    for require_writes in () if journey.is_cleaning_up else journey.final_checks:
-        require_writes()
+    if not journey.is_cleaning_up:
+        browser_sessions.require_writes()
     browser_sessions.open_url(session, session.window.page.url, anew=True)
 
 
@@ -121,7 +122,7 @@ def fill_field(
     with use_match(browser_sessions, user, "field", name, near, by_selector) as (window, match):
         # Unlike a locator, a handle cannot follow a navigation to another host.
         field = match.locator.element_handle()
-        _interactions.fill(window, field, expand_input(journey, window.page, field, value), match.value)
+        _interactions.fill(window, field, expand_input(journey, window.page, field, value), match)
         if submit:
             _interactions.press_keys(window.page, "Enter", field)
 
@@ -202,7 +203,7 @@ def upload_file(
     with browser_sessions.use_element(
         user, "file field", name, near, is_selector=bool(by_selector)
     ) as element:
-        browser_sessions.get_session(user).window.activity.writes.add_text(path.name)
+        journey.record.add_text(path.name)
         _interactions.upload(element, payload)
 
 
@@ -235,26 +236,22 @@ def check_text_shown(
     """Wait until the page shows a text as whole words, in any case. Text in input fields does not count.
 
     Neither does a transparent text, a text in a [failed write](browser.md#failed-writes), or a typed text that only
-    a message such as "Saving …" or "Unable to …" repeats.
+    a message such as "Saving …" or "Unable to …" repeats. When the scenario ends, a
+    [fresh load](browser.md#stored-data) confirms that the server has a text that the scenario has typed.
     """
     session, text = browser_sessions.get_session(user), _expand_nonblank(journey, text)
 
-    def find_failed_write() -> Write | None:
-        problems, _ = list_failed_writes(session.window, browser_sessions.allowed_failures)
+    def find_failed_write() -> refused_writes.Refusal | None:
         # The clean-up must be able to find what the failed scenario has left on the page.
-        return next(
-            (
-                write
-                for write in reversed(problems)
-                if has_words(write.content, text) and not journey.is_cleaning_up
-            ),
-            None,
-        )
+        refusals = () if journey.is_cleaning_up else refused_writes.list_refusals(journey.record)
+        if not any(has_words(refusal.write.content, text) for refusal in refusals):
+            return None
+        return data_checks.find_refusal(session.window)
 
     def is_shown() -> bool:
         # The status is read last, because Playwright delivers the response event during its calls.
         return (
-            shows_result(session.window.page, text, session.window.activity.typed_texts)
+            shows_result(session.window.page, text, [typed.text for typed in journey.record.typed])
             and session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR
             and not find_failed_write()
         )
@@ -262,7 +259,7 @@ def check_text_shown(
     def explain_problem(screen: Screen) -> str:
         failed_write = find_failed_write()
         if failed_write and elements.shows_text(session.window.page, text):
-            return f"the page shows that text, but saving it failed with {describe_failure(failed_write)}"
+            return f"the page shows that text, but saving it failed with {data_checks.describe_refusal(failed_write)}"
         if is_shown():
             return ""
         is_working = session.window.status < HTTPStatus.INTERNAL_SERVER_ERROR
@@ -271,6 +268,13 @@ def check_text_shown(
         return page_checks.describe_text(screen)
 
     browser_sessions.wait_until(session, f"the page shows {text!r}", explain_problem, within, is_met=is_shown)
+    if journey.is_cleaning_up:
+        is_own = data_checks.names_own_data(journey.record, text, journey.list_saved_values())
+        session.follows_own_step |= (
+            is_own and fresh_loads.note_sighting(session.window, text).place == "content"
+        )
+    elif journey.record.typed or journey.record.writes:
+        session.sightings.append(fresh_loads.note_sighting(session.window, text, is_expected=True))
 
 
 @library_step(
@@ -291,7 +295,11 @@ def check_text_absent(
 
     def explain_problem(screen: Screen) -> str:
         page_texts = read_page_texts(session.window.page, with_generated=True)
-        if any(may_have_words(page_text, text) for page_text in page_texts):
+        is_shown = any(may_have_words(page_text, text) for page_text in page_texts)
+        # After a deletion, a message often names the item.
+        if is_shown and not (
+            journey.is_cleaning_up and rows.locate_text(session.window.page, text)[0] == "message"
+        ):
             return "the page shows that text"
         return page_checks.explain_no_content(
             session.window, screen, session.opened_url, signed_in=session.is_signed_in
@@ -299,6 +307,9 @@ def check_text_absent(
 
     browser_sessions.wait_until(
         session, f"the page does not show {text!r}", explain_problem, within, HOLD_SECONDS
+    )
+    journey.record.sightings.append(
+        Sighting(text, "nowhere", time.time(), is_expected=not journey.is_cleaning_up)
     )
 
 
@@ -326,21 +337,20 @@ def _allow_failed_write(
     The argument is a path or a URL, optionally after a method. `*` stands for any text.
     """
     pattern = WritePattern(_expand_nonblank(journey, text), int(status or 0))
-    browser_sessions.allowed_failures.append(pattern)
+    journey.record.allowed.append(pattern)
     if is_optional:
         return
     session = browser_sessions.get_session(None)
-    writes = session.window.activity.writes.writes
 
     def explain_problem(_screen: Screen) -> str:
-        if any(write.action and pattern.matches(write) for write in writes):
+        writes = [write for write in journey.record.writes if write.action and write.failure]
+        refusals = [
+            *map(refused_writes.Refusal, writes),
+            *refused_writes.list_refusals(journey.record, with_allowed=True),
+        ]
+        if any(pattern.matches(refusal.write) for refusal in refusals):
             return ""
-        others = [write for write in writes if write.action and write.has_failed]
-        return (
-            f"the last failed write is {others[-1].describe()}"
-            if others
-            else "no write failed after an action"
-        )
+        return f"the last failed write is {refusals[-1]}" if refusals else "no write failed after an action"
 
     expected = f"a write to {pattern.target} fails{f' with HTTP {status}' if status else ''}"
     browser_sessions.wait_until(session, expected, explain_problem, within)

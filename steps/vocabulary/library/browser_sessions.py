@@ -8,11 +8,12 @@ poll the page with `wait_until`.
 from __future__ import annotations
 
 import json
+import re
 import time
 import unicodedata
 from collections.abc import Callable, Generator
 from contextlib import contextmanager
-from dataclasses import dataclass, replace
+from dataclasses import dataclass, field, replace
 from functools import partial
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol
@@ -20,30 +21,38 @@ from urllib.parse import urljoin, urlsplit
 
 import pytest
 
-from clusterspec.findings.blame import blaming
+from clusterspec.findings.blame import attach_finding, blaming
+from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
 from clusterspec.probes import deadlines
-from clusterspec.probes.browser import elements, page_checks, user_login
-from clusterspec.probes.browser._interactions import ElementSearch, perform, wait_for_websockets
+from clusterspec.probes.browser import data_verdicts, elements, fresh_loads, page_checks, rows, user_login
+from clusterspec.probes.browser._interactions import (
+    ElementSearch,
+    get_focused_element,
+    is_editable,
+    perform,
+    wait_for_websockets,
+)
 from clusterspec.probes.browser._matches import Match
 from clusterspec.probes.browser._page_tokens import PageTokens
 from clusterspec.probes.browser._urls import format_url
-from clusterspec.probes.browser._writes import WritePattern
 from clusterspec.probes.browser.any_login import Outcome
+from clusterspec.probes.browser.data_record import Sighting
 from clusterspec.probes.browser.errors import BrowserError
-from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson
+from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused
 from clusterspec.probes.browser.page_checks import PageCheck
 from clusterspec.probes.browser.screens import Screen, Window
 from clusterspec.probes.browser.session import host_and_port_of, host_of, strip_query
 from clusterspec.probes.browser.user_login import LoginRequest
 from clusterspec.probes.oidc import offers
-from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.waiting import NeverHappened, Timeouts, never_give_up
-from clusterspec.steps.vocabulary.library import _write_check
+from clusterspec.probes.outcomes import CannotObserve, CleanupFailed, NetworkFailure
+from clusterspec.probes.waiting import NeverHappened, Timeouts
+from clusterspec.steps.vocabulary.library import data_checks
 from clusterspec.steps.vocabulary.library.journey import Journey
 from clusterspec.steps.vocabulary.names import TimeoutsByName
 from clusterspec.steps.vocabulary.people import UserWindows
+from clusterspec.steps.vocabulary.record import no_findings
 from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 from clusterspec.steps.wiring import Wait
 
@@ -55,6 +64,21 @@ UNEXPECTED_PAGE = Rule(
     summary="A page in the browser does not show or allow what the scenario expects.",
     remediation="Compare the screenshot with the step, and read the application's log at the time of the step.",
 )
+CONTROL_NOT_FOUND = Rule(
+    "ControlNotFound",
+    summary="A page does not have exactly one usable button, link or field with the name that a step gives.",
+    remediation="Compare the step with the screenshot. If the application has changed, `clusterspec record URL --list` "
+    "prints the current names.",
+)
+PASSWORD_REFUSED = Rule(
+    "PasswordRefused",
+    summary="A login has rejected the username, the password or the one-time code of a user from `[users]`.",
+    remediation="Sign in by hand with the user's credential, and correct the credential or unlock the account.",
+)
+_OTHER_REFUSAL = re.compile(
+    r"HTTP (?:404|429|5\d\d)\b|\b(?:server error|client|redirect|oauth|oidc)", re.IGNORECASE
+)
+"""Matches the refusals of a login that are not about the user's credential."""
 _TIMEOUT = "website_answers"
 _POLL_SECONDS = 0.1
 _CLEANUP_QUIET_SECONDS = 5.0
@@ -67,6 +91,8 @@ class BrowserSession:
     """One user's window. `match` is the element that `use_element` found last.
 
     `start_url` is where the user signed in or first opened a page, and `opened_url` is the URL last opened.
+    `sightings` are the texts that steps have seen in this window. `follows_own_step` is true once a clean-up has
+    selected an item of the scenario on the opened page.
     """
 
     window: Window
@@ -75,6 +101,20 @@ class BrowserSession:
     is_signed_in: bool = False
     match: Match | None = None
     login: LoginRequest | None = None
+    sightings: list[Sighting] = field(default_factory=list[Sighting])
+    follows_own_step: bool = False
+
+
+class NotOwnData(CleanupFailed):
+    """A clean-up would have deleted something that is not shown to be the scenario's own."""
+
+
+def _is_password_refused(window: Window, outcome: Outcome) -> bool:
+    return (
+        isinstance(outcome, Refused)
+        and not (outcome.access_denied or outcome.retry_after or _OTHER_REFUSAL.search(outcome.message))
+        and window.status < HTTPStatus.INTERNAL_SERVER_ERROR
+    )
 
 
 def _is_at(session: BrowserSession, url: str) -> bool:
@@ -93,7 +133,7 @@ class BrowserSessions:
         *,
         may_sign_out: bool,
     ) -> None:
-        self.allowed_failures: list[WritePattern] = []
+        journey.final_checks.append(self._check_data)
         self._may_sign_out = may_sign_out
         self._journey = journey
         self._windows = windows
@@ -128,7 +168,8 @@ class BrowserSessions:
 
     def _register_session(self, session: BrowserSession) -> None:
         self._sessions[self._journey.current.name] = session
-        self._journey.final_checks.append(partial(self._require_writes, session.window))
+        keeps_session = session.is_signed_in and not self._may_sign_out
+        session.window.activity.share_record(self._journey.record, keeps_session=keeps_session)
         self._journey.current.get_cookie_header = partial(self._build_cookie_header, session.window)
         self._journey.current.get_token_headers = partial(self._build_token_headers, session)
 
@@ -180,9 +221,8 @@ class BrowserSessions:
         def require_login(window: Window, has_session: bool) -> None:  # noqa: FBT001 - a callback
             outcome = self.attempt_login(window, login, has_session=has_session)
             expected = f"{name} is signed in to {strip_query(login.url)}"
-            self.require(
-                window, LOGIN_NOT_COMPLETED, login.url, expected, outcome, holds=isinstance(outcome, Arrived)
-            )
+            rule = PASSWORD_REFUSED if _is_password_refused(window, outcome) else LOGIN_NOT_COMPLETED
+            self.require(window, rule, login.url, expected, outcome, holds=isinstance(outcome, Arrived))
 
         if fresh or self._may_sign_out:
             window = self._windows.open(name, vantage)
@@ -228,12 +268,45 @@ class BrowserSessions:
                 vantage=window.visitor.vantage.name,
             )
 
-    def _require_writes(self, window: Window) -> None:
-        seconds = self._timeouts[_TIMEOUT].within
-        if write := _write_check.wait_for_failed_write(window, self.allowed_failures, seconds):
-            self._windows.register_secrets()
-            expected, actual = "the application accepts every write", _write_check.describe_failure(write)
-            self.require(window, _write_check.WRITE_FAILED, write.url, expected, actual, holds=False)
+    def require_writes(self) -> None:
+        """Let each window finish saving, and fail if the application has refused a write."""
+        for session in self._sessions.values():
+            if refusal := data_checks.wait_for_refusal(session.window, self._timeouts[_TIMEOUT].within):
+                self._windows.register_secrets()
+                expected, actual = (
+                    "the application accepts every write",
+                    data_checks.describe_refusal(refusal),
+                )
+                self.require(
+                    session.window, data_checks.WRITE_FAILED, refusal.write.url, expected, actual, holds=False
+                )
+
+    def _check_data(self) -> None:
+        """Require that the server has what the steps have seen of their own data, and report the remaining doubts."""
+        self.require_writes()
+        for session in self._sessions.values():
+            if lost := data_checks.find_lost_data(
+                session.window, session.sightings, self._timeouts[_TIMEOUT].within
+            ):
+                self._windows.register_secrets()
+                expected, actual = "the server has what the page shows", data_checks.describe_loss(lost)
+                self.require(
+                    session.window, data_checks.WRITE_NOT_STORED, lost.url, expected, actual, holds=False
+                )
+        for session in [*self._sessions.values()][:1]:
+            subject = Ref("Host", "", host_of(session.opened_url))
+            no_findings(data_checks.list_warnings(self._journey.record, subject))
+
+    def forget_selections(self) -> None:
+        """Begin a group of clean-up steps, which must select its own item."""
+        for session in self._sessions.values():
+            session.follows_own_step = False
+
+    def observe_leftovers(self) -> None:
+        """Let each window finish its writes, and record whether its page still shows `{unique}`."""
+        for session in self._sessions.values():
+            session.window.wait_for_writes()
+            fresh_loads.note_sighting(session.window, self._journey.record.unique)
 
     def open_url(self, session: BrowserSession, url: str, *, anew: bool = False) -> None:
         """Load a page, and fail on a network or server error. A 4xx page may be what the scenario expects.
@@ -241,13 +314,14 @@ class BrowserSessions:
         `anew` also loads it if only the fragment differs, as a clean-up always does.
         """
         if self._journey.is_cleaning_up:
-            _write_check.wait_for_delayed_write(session.window)
+            data_checks.wait_for_delayed_write(session.window)
             session.window.wait_for_writes()
         if _is_at(session, session.opened_url):
             self._users_who_stayed_by_url.setdefault(session.opened_url, set()).add(
                 self._journey.current.name
             )
-        window, session.opened_url = session.window, url
+        window, session.opened_url, session.follows_own_step = session.window, url, False
+        self._journey.record.deletes = None
         window.activity.begin_action(opens_page=True)
         if "#" in url and (anew or self._journey.is_cleaning_up):
             _navigate(window, "about:blank")
@@ -285,15 +359,17 @@ class BrowserSessions:
         hold: float = 0.0,
         *,
         is_met: Callable[[], bool] | None = None,
+        rule: Rule = UNEXPECTED_PAGE,
     ) -> None:
         """Poll the page until `explain_problem` has returned "" for `hold` seconds.
 
-        `is_met` is a faster check of the same condition, which saves reading the whole page when it holds.
+        `is_met` is a faster check of the same condition, which saves reading the whole page when it holds. If the
+        application has refused a write, the wait ends early, and reports that instead of `rule`.
         """
         window, last_loading_at = session.window, time.monotonic()
 
         def check_page() -> PageCheck:
-            _write_check.forget_allowed_failure(window, self.allowed_failures)
+            data_checks.forget_allowed_failure(window)
             try:
                 if is_met and is_met():
                     problem = ""
@@ -310,18 +386,27 @@ class BrowserSessions:
                 format_url(window.page.url), window.status, problem and (window.failure or problem)
             )
 
-        def give_up_when_quiet(_check: PageCheck) -> str | None:
+        def give_up(_check: PageCheck) -> str | None:
             nonlocal last_loading_at
+            if not self._journey.is_cleaning_up:
+                refusal = data_checks.find_final_refusal(window, self._timeouts[_TIMEOUT].within)
+                return refusal and f"a write has failed with {refusal}"
             if window.is_awaiting_content:
                 last_loading_at = time.monotonic()
             is_quiet = time.monotonic() - last_loading_at >= deadlines.scale_timeout(_CLEANUP_QUIET_SECONDS)
-            return "the scenario has failed, so the data may never have been created" if is_quiet else None
+            return (
+                "the scenario has failed, so the data may never have been created"
+                if is_quiet and may_lack_data
+                else None
+            )
 
         limit = self._journey.sentence.timeouts(within, _TIMEOUT)
         # The clean-up of a failed scenario may wait for data that was never created. Unless the step has its own time
         # limit, give up soon after the page has stopped loading.
-        may_lack_data = self._journey.is_cleaning_up and self._journey.has_failed and not within
-        with blaming(UNEXPECTED_PAGE, Ref("Host", "", host_of(session.opened_url))):
+        may_lack_data = not within and (
+            self._journey.has_failed or data_verdicts.has_removed_data(self._journey.record)
+        )
+        with blaming(rule, Ref("Host", "", host_of(session.opened_url))):
             try:
                 self._eventually(
                     check_page,
@@ -333,14 +418,25 @@ class BrowserSessions:
                         hold=hold,
                     ),
                     vantage=window.visitor.vantage.name,
-                    abort_if=give_up_when_quiet if may_lack_data else never_give_up,
+                    abort_if=give_up,
                 )
             except NeverHappened as error:  # the page may have changed during the wait
                 error.expected = f"{expected} at {_format_location(session)}"
                 error.story = replace(error.story, expected=error.expected)
                 error.args = (error.story,)
+                self._blame_deeper_cause(session, error)
                 raise
         window.activity.capture_result()
+
+    def _blame_deeper_cause(self, session: BrowserSession, error: NeverHappened) -> None:
+        """A refused write explains whatever is missing afterwards, and an error page explains a missing control."""
+        window = session.window
+        if not self._journey.is_cleaning_up and (refusal := data_checks.find_refusal(window)):
+            host = Ref("Host", "", host_of(refusal.write.url))
+            attach_finding(error, Finding.of(data_checks.WRITE_FAILED, host, str(refusal)))
+        elif window.failure or window.status >= HTTPStatus.BAD_REQUEST:
+            host = Ref("Host", "", host_of(session.opened_url))
+            attach_finding(error, Finding.of(UNEXPECTED_PAGE, host, error.expected))
 
     @contextmanager
     def use_element(
@@ -363,9 +459,14 @@ class BrowserSessions:
         )
         subject = f"{'element' if is_selector else kind} {name!r}"
         self.wait_until(
-            session, f"the page has one usable {subject}", search.explain_problem, is_met=search.is_complete
+            session,
+            f"the page has one usable {subject}",
+            search.explain_problem,
+            is_met=search.is_complete,
+            rule=CONTROL_NOT_FOUND,
         )
         session.match = search.match
+        self._check_ownership(session, kind, search.match.locator, name, row_text)
         expected = f"the {subject} can be used"
         fail = partial(
             self.require, session.window, UNEXPECTED_PAGE, session.opened_url, expected, holds=False
@@ -374,6 +475,49 @@ class BrowserSessions:
             yield search.match.locator
             if self._journey.is_cleaning_up:  # the window may close right after this action
                 wait_for_websockets(session.window)
+
+    def _check_ownership(
+        self, session: BrowserSession, kind: elements.Kind, control: Locator, name: str, near: str
+    ) -> None:
+        """Note a deletion in the record. In a clean-up, raise NotOwnData unless its item is the scenario's own."""
+        journey, record = self._journey, self._journey.record
+        is_click = kind in {"button or link", "element"}
+        if not (journey.is_cleaning_up or (is_click and rows.DELETION.search(name))):
+            return
+        saved_values = journey.list_saved_values()
+        # The name of a button, such as "Delete", may occur in any step.
+        label = name if rows.OWN_WORD.search(name) or not rows.DELETION.search(name) else ""
+        own_text = next(
+            (text for text in (near, label) if data_checks.names_own_data(record, text, saved_values)), ""
+        )
+        if is_click:
+            deletes, target = data_checks.inspect_target(
+                session.window,
+                control,
+                saved_values,
+                is_named=bool(own_text),
+                follows_own_step=session.follows_own_step,
+            )
+            if deletes or rows.DELETION.search(name):
+                self._begin_deletion(target, own_text, f"the control {name!r}")
+        if journey.is_cleaning_up and own_text and kind != "field":
+            session.follows_own_step = True
+
+    def check_keys(self, session: BrowserSession, keys: str) -> None:
+        """Treat the Delete key like a control that deletes, unless it edits a text."""
+        if keys.endswith("Delete") and not is_editable(get_focused_element(session.window.page)):
+            self._begin_deletion(
+                data_verdicts.Target(follows_own_step=session.follows_own_step), "", f"the key {keys}"
+            )
+
+    def _begin_deletion(self, target: data_verdicts.Target, own_text: str, subject: str) -> None:
+        record = self._journey.record
+        if record.is_cleaning_up and not data_verdicts.may_delete(record, target):
+            raise NotOwnData(
+                f"{subject} was not used, because nothing shows that it deletes the scenario's own data; "
+                "name the item with `{unique}` in this step or in an earlier one"
+            )
+        record.deletes = own_text or record.deletes or ""
 
 
 def _navigate(window: Window, url: str) -> PageCheck | NetworkFailure:

@@ -7,7 +7,10 @@ the blocks, last one first. This is after the evidence of a failure is collected
 
 import contextlib
 import inspect
+import math
 import sys
+import time
+from collections import defaultdict
 from collections.abc import Callable, Generator, Sequence
 from dataclasses import dataclass, field
 from itertools import zip_longest
@@ -17,6 +20,7 @@ import pytest
 from pytest_bdd.parser import Step
 from pytest_bdd.utils import get_required_args
 
+from clusterspec.probes.browser import data_verdicts, refused_writes
 from clusterspec.probes.outcomes import CleanupFailed
 from clusterspec.steps.vocabulary.library import placeholders
 from clusterspec.steps.vocabulary.library.declaration import (
@@ -32,7 +36,12 @@ from clusterspec.text import ensure_full_stop
 
 ON_PROGRESS = pytest.StashKey[Callable[[], None]]()
 """Updates the clean-up journal, for the next run if this one is killed. Called before each action, and at the end."""
+_OTHER_WRITES = pytest.StashKey[list[tuple[float, str]]]()
 _OPEN_BLOCK = pytest.StashKey["CleanupBlock | None"]()
+
+
+class _NothingLeft(CleanupFailed):
+    """A clean-up has failed, but the application has none of the scenario's data."""
 
 
 class _StepRecord(Protocol):
@@ -75,6 +84,11 @@ class DeferredStep(NamedTuple):
         return set(get_required_args(LIBRARY[self.parser])) - {*self.arguments, "docstring", "datatable"}
 
     @property
+    def is_in_browser(self) -> bool:
+        """Whether the step uses the scenario's browser."""
+        return self.parser.declaration.area == "Browser"
+
+    @property
     def is_repeatable(self) -> bool:
         """Whether running the step twice has the same effect as running it once."""
         only_reads = self.parser.declaration.effect is Effect.READS
@@ -114,58 +128,81 @@ class CleanupBlock:
 
     def __call__(self) -> None:
         """Run the steps; dependent ones stop at the first that fails or is skipped. Raises CleanupFailed."""
-        self.get_fixture("journey").restore_context(self.context)
+        journey: Journey = self.get_fixture("journey")
+        journey.restore_context(self.context)
+        journey.record.deletes, started_at = None, time.time()
+        uses_browser = any(step.is_in_browser for step in self.steps)
+        if uses_browser:
+            self.get_fixture("browser_sessions").forget_selections()
         # Requests are independent of each other, but a click or a check relies on the step before it.
         are_independent = all(LIBRARY[step.parser] is send_request for step in self.steps)
-        failures: list[str] = []
-        for step, record in zip_longest(self.steps, self.records):
-            if failures and not are_independent:
-                if record:
-                    record.skip()
-                continue
-            has_succeeded = self._run_step(step, record, failures)
-            lacks_saved_value = not has_succeeded and not failures
-            if lacks_saved_value and not are_independent:
-                break
+        failures: list[CleanupFailed] = []
+        has_stopped = False
+        for index, (step, record) in enumerate(zip_longest(self.steps, self.records)):
+            if not has_stopped:
+                has_stopped = not self._run_step(index, started_at, failures) and not are_independent
+            elif record and (failures or step.is_in_browser):
+                record.skip()
+        if uses_browser and not failures:
+            refusals = refused_writes.list_refused_deletions(journey.record)
+            refusals = [refusal for refusal in refusals if refusal.write.started_at >= started_at]
+            if refusals and self._may_have_left_data(math.inf):
+                failures.append(CleanupFailed(f"the deletion was refused with {refusals[-1]}"))
         if failures:
-            raise CleanupFailed("\n".join(failures))
+            is_harmless = all(isinstance(failure, _NothingLeft) for failure in failures)
+            raise (_NothingLeft if is_harmless else CleanupFailed)("\n".join(map(str, failures)))
 
-    def _may_have_left_data(self) -> bool:
-        """Return whether the scenario has failed after its page had sent a change."""
-        with contextlib.suppress(ValueError):  # no page was opened
-            activity = self.get_fixture("browser_sessions").get_session(None).window.activity
-            return self.get_fixture("journey").has_failed and activity.has_written
-        return False
+    def _may_have_left_data(self, deletions_before: float) -> bool:
+        self.get_fixture("browser_sessions").observe_leftovers()
+        is_named = any("unique" in placeholders.list_names(step.full_text) for step in self.steps)
+        record = self.get_fixture("journey").record
+        return data_verdicts.may_have_leftovers(record, is_named=is_named, deletions_before=deletions_before)
 
-    def _run_step(self, step: DeferredStep, record: _StepRecord | None, failures: list[str]) -> bool:
-        """Run one step, and return whether it has succeeded. Append the message of an error to `failures`.
+    def _run_step(self, index: int, started_at: float, failures: list[CleanupFailed]) -> bool:
+        """Run one step, and return whether it has succeeded. Append an error to `failures`, unless it does no harm.
 
-        A step that needs a value that was never saved has nothing to remove: it returns False without a message.
+        A step that needs a value that was never saved has nothing to remove, and neither has a step in the browser
+        if the scenario's record shows that nothing is stored.
         """
+        step, record = self.steps[index], self.records[index] if self.records else None
+        journey: Journey = self.get_fixture("journey")
+        # A deletion is incomplete while a step that may confirm it has not run.
+        is_complete = all(later.parser.declaration.effect is Effect.READS for later in self.steps[index:])
+        deletions_before = math.inf if is_complete else started_at
         if record:
             record.begin()
-        has_succeeded = True
         try:
             step.run(self.get_fixture)
         except NotSaved as error:
-            if step.parser.declaration.area == "Browser" and self._may_have_left_data():
-                failures.append(f"{step.text} was skipped, because {error}.")
+            if step.is_in_browser and journey.has_failed and self._may_have_left_data(deletions_before):
+                failures.append(CleanupFailed(f"{step.text} was skipped, because {error}."))
             self.get_fixture("record")(f"skipped clean-up: {step.text}", str(error))
-            has_succeeded = False
-        except Exception as error:  # noqa: BLE001 - reported after the remaining steps
-            values = self.get_fixture("journey").sentence.values  # has no secrets
-            text = placeholders.expand_text(step.text, lambda name: values.get(name, f"{{{name}}}"))
-            failures.append(f"{text}: {error}")
-            is_browser_step = step.parser.declaration.area == "Browser"
             if record:
-                record.record_failure(failures[-1], in_browser=is_browser_step)
-            if is_browser_step and self.get_fixture("journey").has_failed:
-                # The details stay at the step. In the summary, they would hide why the scenario has failed.
-                failures[-1] = f"{text} did not work after the scenario had failed."
+                record.end()
+            return False
+        except Exception as error:  # noqa: BLE001 - reported after the remaining steps
+            values = journey.sentence.values  # has no secrets
+            text = placeholders.expand_text(step.text, lambda name: values.get(name, f"{{{name}}}"))
+            has_left_data = not step.is_in_browser or self._may_have_left_data(deletions_before)
+            if not has_left_data and (journey.has_failed or data_verdicts.has_removed_data(journey.record)):
+                self.get_fixture("record")(
+                    f"skipped clean-up: {step.text}", "the application has nothing to remove"
+                )
+                if record:
+                    record.skip()
+                return False
+            if record:
+                record.record_failure(f"{text}: {error}", in_browser=step.is_in_browser)
+            # The details stay at the step. In the summary, they would hide why the scenario has failed.
+            is_brief = step.is_in_browser and journey.has_failed
+            message = (
+                f"{text} did not work after the scenario had failed." if is_brief else f"{text}: {error}"
+            )
+            failures.append((CleanupFailed if has_left_data else _NothingLeft)(message))
             return False
         if record:
             record.end()
-        return has_succeeded
+        return True
 
 
 @library_step(
@@ -187,7 +224,8 @@ def defer_step(
     use a value that is saved later, and is skipped if that value is missing. Consecutive `afterwards` steps run in
     the written order, and the last such group runs first. A request fails on an error status other than 404 or 410,
     on the redirects 301, 307 and 308, and on a redirect to a login page.
-    A group that writes without using `{unique}` or a saved value gets a warning.
+    A group that writes without using `{unique}` or a saved value gets a warning. In the browser, a step that deletes
+    runs only on [the scenario's own item](browser.md#clean-up).
     A failed clean-up is red at its step, and turns a pass into *unknown*. If the run is killed,
     [the next run](your-scenarios.md#clean-up-after-a-killed-run) takes over.
     """
@@ -207,9 +245,24 @@ def pytest_bdd_step_error(request: pytest.FixtureRequest) -> None:
 
 
 def pytest_bdd_before_step(request: pytest.FixtureRequest, step: Step) -> None:
-    """End a group of `afterwards` steps at the first other step."""
-    if not step.name.startswith("afterwards"):
-        get_item(request).stash[_OPEN_BLOCK] = None
+    """End a group of `afterwards` steps at the first other step, and note a write outside the browser."""
+    if step.name.startswith("afterwards"):
+        return
+    stash = get_item(request).stash
+    stash[_OPEN_BLOCK] = None
+    if _may_write_outside_browser(step):
+        stash.setdefault(_OTHER_WRITES, []).append((time.time(), f"{step.name}\n{step.docstring or ''}"))
+
+
+def _may_write_outside_browser(step: Step) -> bool:
+    """A step in Python may do anything."""
+    parser = next((parser for parser in LIBRARY if parser.is_matching(step.name)), None)
+    if parser is None:
+        return True
+    effect, arguments = parser.declaration.effect, parser.parse_arguments(step.name) or {}
+    if callable(effect):
+        effect = effect(defaultdict(str, {name: text or "" for name, text in arguments.items()}))
+    return effect is not Effect.READS and parser.declaration.area != "Browser"
 
 
 def pytest_bdd_after_scenario(request: pytest.FixtureRequest) -> None:
@@ -231,16 +284,19 @@ def pytest_runtest_teardown(item: pytest.Item) -> Generator[None]:
 def _run_cleanups(item: pytest.Item) -> None:
     journey = item.stash.get(JOURNEY, None)
     failures: list[str] = []
+    has_left_data = False
     report_progress = item.stash.get(ON_PROGRESS, lambda: None)
     while journey and journey.cleanups:
-        journey.is_cleaning_up = True
+        journey.record.is_cleaning_up, journey.record.other_writes = True, item.stash.get(_OTHER_WRITES, [])
         report_progress()
         description, action = journey.cleanups.pop()
         try:
             action()
         except Exception as error:  # noqa: BLE001 - the remaining actions must still run
+            has_left_data |= not isinstance(error, _NothingLeft)
             failures.append(ensure_full_stop(f"{description}: {'; '.join(str(error).splitlines())}"))
     report_progress()
     if journey and failures:
-        failures.append(f"Data may be left behind; {{unique}} was {journey.get_value('unique')}.")
+        if has_left_data:
+            failures.append(f"Data may be left behind; {{unique}} was {journey.get_value('unique')}.")
         raise CleanupFailed("\n".join(failures))

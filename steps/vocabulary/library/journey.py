@@ -12,6 +12,7 @@ from urllib.parse import urlsplit
 import pytest
 
 from clusterspec.inventory.users import get_origin, is_allowed
+from clusterspec.probes.browser.data_record import DataRecord
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.redaction import _excerpts, _index
 from clusterspec.steps.vocabulary.library import placeholders
@@ -106,7 +107,6 @@ class Journey:
         self.cleanups: list[tuple[str, Callable[[], object]]] = []
         self.final_checks: list[Callable[[], None]] = []
         """Run after the last step. A failure counts as that of the step."""
-        self.is_cleaning_up = False
         self.has_failed = False
         self.is_csrf_scenario = False
         self.may_sign_out = False
@@ -121,9 +121,26 @@ class Journey:
         # The first character is a letter, so the value is valid as a DNS label and as an identifier.
         self._values: dict[str, object] = {"unique": f"u{secrets.token_hex(5)}"}
         sentence.values.update(self._values)
+        self.record = DataRecord(str(self._values["unique"]))
         self._secret_hosts: dict[str, Sequence[str]] = {}
         self._saved_secrets: list[Secret] = []
         self._credentials: dict[str, Secret] = {}
+
+    @property
+    def is_cleaning_up(self) -> bool:
+        """Whether the scenario's own steps have ended."""
+        return self.record.is_cleaning_up
+
+    def list_saved_values(self) -> list[str]:
+        """Return the values that steps have saved, without secrets."""
+        return [placeholders.format_value(value) for value in self.sentence.values.values()]
+
+    def lend_credential(self, name: str, value: str, hosts: Sequence[str]) -> None:
+        """Provide `{credentials.NAME}` from memory, for the replay of a recording."""
+        self._credentials[name], self._secret_hosts[f"credentials.{name}"] = (
+            self._make_secret(name, value),
+            hosts,
+        )
 
     def act_as(self, user: str | None) -> Actor:
         """Make a user the current one, and return their state. None keeps the current user."""
@@ -173,6 +190,8 @@ class Journey:
     def save(self, name: str, value: object, *, secret_for: Sequence[str] | None = None) -> None:
         """Save a value as `{name}`. With `secret_for`, it is redacted and may only be sent to those hosts."""
         self._values[name] = value
+        if name == "unique":  # a canary continues with the value of an earlier run
+            self.record.unique = str(value)
         self._secret_hosts.pop(name, None)
         if secret_for is None:
             self.sentence.values[name] = value
@@ -199,7 +218,9 @@ class Journey:
     def get_value(self, name: str, destination: str = "") -> object:
         """Return a placeholder's value. A secret needs a `destination` URL that may receive it."""
         if credential := get_credential_name(name):
-            hosts = self.sentence.inventory.credentials[credential].hosts or ()
+            hosts = (
+                self._secret_hosts.get(name) or self.sentence.inventory.credentials[credential].hosts or ()
+            )
             require_allowed(f"{{{name}}}", destination, hosts, f"{name}.hosts")
             return self._load_credential(credential).reveal()
         if "." in name:

@@ -75,8 +75,9 @@ def test_clicked_element_is_named_with_the_own_row_only_if_it_belongs_to_it(brow
             0,
         ),
         ("<ul><li><b>Own</b><button>Delete</button><li><b>Taxes</b><button>Delete</button></ul>", 1),
-        ("<table><tr><td>Own<tr><td><button>Delete</button></table>", 1),
-        ("<div><b>Own</b></div><div><b>Actions</b><button>Delete</button></div>", 1),
+        ("<table><tr><td>Own<tr><td><button>Delete</button></table>", 0),
+        ("<div><b>Own</b></div><div><b>Taxes</b><button>Delete</button></div>", 0),
+        ("<div><b>Own</b></div><div><button>Copy</button><button>Delete</button></div>", 1),
     ],
 )
 def test_next_to_never_finds_the_control_of_another_row(browser, rows, count):

@@ -52,7 +52,6 @@ Then she sees "second"
 REPAIRED = """Given "tester" is signed in to "{extra.app.url}"
 And she opens "/notes"
 And afterwards, she opens "/notes"
-And afterwards, she hovers over "Test {unique}"
 And afterwards, she clicks "Delete" next to "Test {unique}"
 # To do: this step is left out, because it could change data that is not the scenario's: she clicks "Empty the trash".
 And afterwards, she opens "/notes"

@@ -142,3 +142,17 @@ def test_a_typed_password_is_not_written_when_it_is_repeated_in_an_ordinary_fiel
     assert (
         "plum" in "\n".join(writer.format_steps(transcript.list_steps(is_complete=True)))
     ) is not is_secret
+
+
+def test_one_typed_secret_gets_one_name_and_another_value_gets_another():
+    writer, fields = (
+        Writer(Redactor(), credentials=["password"]),
+        [("a", "Password"), ("a", "Repeat"), ("b", "Password")],
+    )
+    lines = writer.format_steps(
+        [Step("types {}", (Value(text, label, is_secret=True),)) for text, label in fields]
+    )
+    assert [line.partition("types ")[2] for line in lines if not line.startswith("#")] == [
+        f'"{{credentials.password-{number}}}"' for number in (2, 2, 3)
+    ]
+    assert writer.new_credentials == {"a": "password-2", "b": "password-3"}

@@ -92,7 +92,9 @@ def test_only_a_scenario_that_writes_is_blocked_from_being_retried(monkeypatch, 
 def test_every_cleanup_runs_after_an_interruption_even_if_one_fails():
     removed, item = [], SimpleNamespace(stash=pytest.Stash())
     item.stash[JOURNEY] = SimpleNamespace(
-        cleanups=[("works", lambda: removed.append("data")), ("fails", [].pop)], get_value=str
+        cleanups=[("works", lambda: removed.append("data")), ("fails", [].pop)],
+        get_value=str,
+        record=SimpleNamespace(),
     )
     try:
         raise KeyboardInterrupt  # noqa: TRY301 - the hook reads the current exception

@@ -146,7 +146,7 @@ def test_cleanup_request_fails_on_a_308_redirect_but_not_on_303(journey):
         omitted = dict.fromkeys(("user", "anonymous", "place", "follows", "body_format"))
         send_request(journey, client, MagicMock(), None, method="DELETE", url="http://git.test/a", **omitted)
 
-    journey.is_cleaning_up = True
+    journey.record.is_cleaning_up = True
     send_delete(303)
     with pytest.raises(AssertionError, match="HTTP 308"):
         send_delete(308)

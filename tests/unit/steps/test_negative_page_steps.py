@@ -7,6 +7,7 @@ from unittest.mock import Mock
 import pytest
 
 from clusterspec.probes.browser import page_checks, user_login
+from clusterspec.probes.browser.data_record import DataRecord
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Control, Screen
 from clusterspec.probes.web._csrf import CSRF_EXPLANATION
@@ -32,7 +33,7 @@ MALFUNCTION = "the page reports an error or a limit instead of a denial; "
 HOME = Screen("https://app.example.org/", lines=("Notes",))
 FLOW = "https://id.example.org/if/flow/default-authentication-flow/?next=%2F"
 AUTHORIZATION = "https://id.example.org/application/o/authorize/?client_id=a&response_type=code"
-JOURNEY = SimpleNamespace(expand_text=str, expand_url=str)
+JOURNEY = SimpleNamespace(expand_text=str, expand_url=str, record=DataRecord(), is_cleaning_up=False)
 
 
 def make_window(text="Notes", generated="", heading="", main="", *, has_data=False, buttons=(), **fields):

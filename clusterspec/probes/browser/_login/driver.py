@@ -209,7 +209,10 @@ class Driver:
         window, storage = self._window, ""
         with suppress(BrowserError):  # an error page has no storage
             storage = window.page.evaluate(_READ_STORAGE_SCRIPT)
-        for owner, names in ((window, ("visited", *_PAGE_ATTRIBUTES)), (self._traffic, Traffic.STATE)):
+        for owner, names in (
+            (window, ("visited", *_PAGE_ATTRIBUTES, "loaded_at", "last_fetched_url")),
+            (self._traffic, Traffic.STATE),
+        ):
             for name in names:
                 cleanup.callback(setattr, owner, name, getattr(owner, name))
         window.visited = []

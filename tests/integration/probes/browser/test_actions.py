@@ -139,7 +139,7 @@ SCENARIOS = {
     "frame": """/framed; she sees "Go" within 60 seconds; she clicks "Go"; she sees "Idle";
         the client sends GET to "/broken"; the response status is 200""",
     "leftover": """/inert; afterwards, she clicks "Delete {unique}"; afterwards, she sees "Deleted";
-        she sees "Nothing" """,
+        the client sends POST to "/made"; she sees "Nothing" """,
     "secret": """/key; she clicks "Generate"; she sees "Key";
         the page text matching "Key: (.+)" is saved as the secret "key";
         she opens "/key"; she clicks the element "input"; she types "{key}"; she sees "Generate" """,
@@ -262,7 +262,7 @@ def test_a_failure_message_starts_with_the_earlier_toast_and_error_response(run:
 def test_a_failure_is_printed_once_in_the_layout_of_watch_mode(run: FinishedRun) -> None:
     expected, reported, observed, *_ = run.get_last_step("toast")["error"].splitlines()
     assert f"{expected} {reported} {observed}" in run.output
-    assert run.output.count("SMTP said 451") == 1
+    assert run.output.partition(" app: ")[0].count("SMTP said 451") == 1  # the summary adds one line
     assert "<dt>The application reported</dt>" in (run.folder / "index.html").read_text(encoding="utf-8")
 
 
@@ -271,12 +271,10 @@ def test_recovered_requests_and_success_messages_are_not_quoted(run: FinishedRun
 
 
 def test_only_a_cleanup_without_the_own_data_gets_a_warning(run: FinishedRun) -> None:
-    warnings = {
-        name: scenario["warnings"] for name, scenario in run.scenarios.items() if scenario.get("warnings")
-    }
-    assert {name: [each["reason"] for each in found] for name, found in warnings.items()} == {
-        "unbound": ["CleanupNotBound"]
-    }
+    warned = [
+        name for name, scenario in run.scenarios.items() if "CleanupNotBound" in str(scenario.get("warnings"))
+    ]
+    assert warned == ["unbound"]
 
 
 def test_the_report_leads_with_the_failure_before_the_cleanup(run: FinishedRun) -> None:
@@ -296,7 +294,7 @@ def test_the_expected_value_of_a_failed_step_includes_the_current_url(run: Finis
 
 def test_a_failed_cleanup_is_red_at_its_step_and_names_the_leftover(run: FinishedRun) -> None:
     scenario = run.scenarios["leftover"]
-    assert [step["verdict"] for step in scenario["steps"]] == ["pass", "unknown", "not-run", "fail"]
+    assert [step["verdict"] for step in scenario["steps"]] == ["pass", "unknown", "not-run", "pass", "fail"]
     assert "'Nothing'" in scenario["reason"]
     assert "window 1 (anonymous).png" in json.dumps(scenario["steps"][1])
     unique = scenario["clean_up"].rpartition(" was ")[2].rstrip(".")

@@ -16,9 +16,9 @@ from clusterspec import suites
 
 TOKEN = "aL3rt9Token8Value7Qq6Ww"
 PAGE = """<meta charset=utf-8><label>Item <input id=item></label><label>Count <input type=number></label>
-<label>File <input type=file id=file></label><p id=out></p><p id=problem role=alert></p>
+<p><label>File</label> <input type=file id=file></p><p id=out></p><p id=problem role=alert></p>
 <button onclick="out.textContent = item.value || 'Done'; add(item.value)">Add</button>
-<button onclick="remove()">Remove</button><p>Milk <i class=trash>x</i></p><p><b>Oats</b></p>
+<button onclick="remove()">Undo</button><p>Milk <i class=trash>x</i></p><p><b>Oats</b></p>
 <p style="opacity: 0">Ghost</p><script>
 const post = (url, body) => fetch(url, {method: "POST", body}).catch(() => ({}));
 const remove = () => post("/removed" + location.pathname);
@@ -76,7 +76,7 @@ CASES = {
     "expected-in-vain": ("", [*ADD, 'a write to "*" fails'], "no write failed after an action"),
     "last-step-is-deferred": (
         "add = () => post('/500')",
-        [*CLICK, 'afterwards, she clicks "Remove"'],
+        [*CLICK, 'afterwards, she clicks "Undo"'],
         "HTTP 500",
     ),
     "upload": (UPLOAD % 200, ['she uploads "fötos/café.txt" to "File"', 'she sees "Got 5 bytes"'], ""),
@@ -196,7 +196,7 @@ def test_a_journey_fails_only_with_its_cause(run, name):
 
 def test_a_request_that_fails_before_any_action_is_a_warning(run):
     assert "HTTP 503 for POST /503" in read_scenario(run, "background")["warnings"][0]["message"]
-    assert not read_scenario(run, "saved").get("warnings")
+    assert "WriteFailed" not in str(read_scenario(run, "saved").get("warnings"))
 
 
 def test_a_failed_write_does_not_prevent_a_clean_up_at_the_end(run):

@@ -4,29 +4,30 @@ import json
 
 import pytest
 
-from clusterspec.probes.browser import _launch
-from clusterspec.probes.browser._writes import WriteLog, WritePattern
+from clusterspec.probes.browser import _launch, refused_writes
+from clusterspec.probes.browser.data_record import DataRecord, WritePattern
 
 TEXT = 'Boil "two" eggs & tea'
 
 
-def send(log, path, status, body="", *, method="POST", headers=None, is_same_origin=True):
+def send(log, path, status, body="", *, method="POST", is_own=True):
     write = log.add_write(
-        method, f"https://app.test{path}", headers or {}, body.encode(), is_same_origin=is_same_origin
+        method, f"https://app.test{path}", body.encode(), action=log.action_count, is_own=is_own
     )
-    write.status, write.has_failed, write.ended_at = status, not 0 < status < 400, write.started_at
+    write.status, write.failure, write.ended_at = status, "status" if status >= 400 else "", write.started_at
     return write
 
 
 def act(log=None, text=""):
-    log = log or WriteLog()
+    log = log or DataRecord()
     log.begin_action()
     log.add_text(text)
     return log
 
 
 def list_problems(log):
-    return [write.path for write in log.classify_failures(lambda _write: False)[0]]
+    refusals = refused_writes.list_refusals(log)
+    return [refusal.write.url.removeprefix("https://app.test") for refusal in refusals]
 
 
 @pytest.mark.parametrize(
@@ -40,7 +41,7 @@ def list_problems(log):
 )
 def test_a_client_error_counts_only_with_the_typed_text(body):
     log = act(text=TEXT)
-    send(log, "/other", 403, "something else")
+    send(log, "/other", 404, "something else")
     send(log, "/save", 403, body)
     assert list_problems(log) == ["/save"]
 
@@ -56,7 +57,7 @@ def test_a_text_in_the_url_counts_until_it_has_been_sent():
 
 
 def test_a_text_that_an_endpoint_got_before_it_was_typed_is_no_evidence():
-    log = WriteLog()
+    log = DataRecord()
     send(log, "/ping", 404, '{"version": 1}')
     send(act(log, "1"), "/ping", 404, '{"version": 1}')
     send(log, "/amount", 422, '{"amount": 1}')
@@ -85,14 +86,13 @@ def test_the_user_may_correct_a_refused_text():
 
 def test_another_origin_counts_if_the_page_authenticates_there():
     log = act()
-    send(log, "/event", 500, is_same_origin=False)
-    send(log, "/api", 500, headers={"authorization": "Bearer x"}, is_same_origin=False)
+    send(log, "/event", 500, is_own=False)
+    send(log, "/api", 500, is_own=True)
     assert list_problems(log) == ["/api"]
 
 
 def test_a_page_that_was_only_opened_has_no_failed_write():
-    log = act()
-    log.begin_action(opens_page=True)
+    log = DataRecord()
     send(log, "/views", 500)
     assert list_problems(log) == []
 
