@@ -17,7 +17,7 @@ _MIN_LONG_POLL_SECONDS, _MAX_ALERT_DELAY_SECONDS, _MAX_QUOTE_LENGTH = 1.0, 10.0,
 _FAILURE_WORDS = re.compile(
     r"(?<!no )(?<!\b0 )(?<!without )\b(?:errors?|failed|failure)\b(?!:? 0)|could ?n.t|unable to|denied|invalid"
     r"|went wrong|refused|rejected|exceeded|is full|no space|already exists|not (?:been )?(?:saved|stored|allowed)"
-    r"|^can ?n?.t\b|can ?n?.t (?:be )?(?:sav|stor|creat|writ|upload|add|sen[dt])",
+    r"|^can ?n?.t\b|can ?n?.t (?:be )?(?:save|store|create|write|written|upload|add|sen[dt])",
     re.IGNORECASE,
 )
 
