@@ -137,6 +137,10 @@ def explain_no_content(window: Window, screen: Screen, url: str, *, signed_in: b
         return STILL_LOADING if screen.lines else "the page is empty"
     if window.failed_script_request:
         return f"the page is incomplete, because {window.failed_script_request} failed"
+    if signed_in and window.unauthorized_requests:
+        return (
+            f"the session may have ended, because {min(window.unauthorized_requests)} answered with HTTP 401"
+        )
     if signed_in and (host_and_port_of(screen.url) != host_and_port_of(url) or is_login_page(screen)):
         return f"this is not a signed-in page of {host_and_port_of(url)}; {describe_text(screen)}"
     return ""

@@ -171,6 +171,7 @@ class Window:
         is_cached: Whether a service worker has supplied that page.
         last_fetched_url: The URL of the latest page that came from a GET request.
         failed_script_request: The URL of a request by the latest page's scripts that got a server error, or "".
+        unauthorized_requests: The URLs on the latest page's host that last answered its scripts with HTTP 401.
         error_responses: The latest requests of any kind that got a status of 400 or higher.
         activity: The alerts, toasts and failed requests so far.
 
@@ -184,6 +185,7 @@ class Window:
         self.was_redirected = self.is_cached = False
         self.loaded_at, self.last_fetched_url = 0.0, ""
         self._navigated_at = 0.0
+        self.unauthorized_requests: set[str] = set()
         self.error_responses: deque[str] = deque(maxlen=_MAX_ERROR_RESPONSES)
         self._pending: dict[Request, float] = {}
         self._snapshot_handle: JSHandle | None = None
@@ -304,13 +306,18 @@ class Window:
             is_fetched = response.request.method == "GET"
             self.loaded_at = self._navigated_at if is_fetched else 0.0
             self.last_fetched_url = response.url if is_fetched else self.last_fetched_url
-            self.is_cached = response.from_service_worker
+            self.is_cached, self.unauthorized_requests = response.from_service_worker, set()
             self.status, self.failure, self._read_count = response.status, "", 0
             self.was_redirected, self.failed_script_request = response.request.redirected_from is not None, ""
         elif response.request in self._pending and response.status >= HTTPStatus.INTERNAL_SERVER_ERROR:
             # A scenario may allow a write to fail, so a write must not displace a failed read.
             earlier = "" if response.request.method == "GET" else self.failed_script_request
             self.failed_script_request = earlier or strip_query(response.url)
+        elif response.request in self._pending and host_of(response.url) == host_of(self.last_fetched_url):
+            # A page may renew its token, and repeat the request.
+            self.unauthorized_requests.discard(strip_query(response.url))
+            if response.status == HTTPStatus.UNAUTHORIZED:
+                self.unauthorized_requests.add(strip_query(response.url))
         if response.status >= HTTPStatus.BAD_REQUEST:
             self.error_responses.append(
                 f"{response.request.method} {strip_query(response.url)}: HTTP {response.status}"

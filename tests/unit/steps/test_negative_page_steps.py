@@ -39,7 +39,7 @@ JOURNEY = SimpleNamespace(expand_text=str, expand_url=str, record=DataRecord(), 
 def make_window(text="Notes", generated="", heading="", main="", *, has_data=False, buttons=(), **fields):
     frame = SimpleNamespace(url=URL, evaluate=lambda _, options: text + generated * options[1])
     defaults = {"status": 200, "failure": "", "failed_script_request": "", "visited": [URL]}
-    flags = {"is_awaiting_content": False, "was_redirected": False}
+    flags = {"is_awaiting_content": False, "was_redirected": False, "unauthorized_requests": ()}
     page = SimpleNamespace(url=URL, frames=[frame], evaluate=lambda _: [heading, main, [], has_data, buttons])
     return SimpleNamespace(page=page, **defaults | flags | fields)
 
@@ -77,6 +77,13 @@ def explain(sessions, session, expected, screen):
         ({"is_awaiting_content": True}, NOTES, True, "the page is still loading"),
         ({}, Screen(URL), True, "the page is empty"),
         ({"failed_script_request": "/api"}, NOTES, True, "the page is incomplete, because /api failed"),
+        ({"unauthorized_requests": {"/me"}}, NOTES, False, ""),
+        (
+            {"unauthorized_requests": {"/me"}},
+            NOTES,
+            True,
+            "the session may have ended, because /me answered with HTTP 401",
+        ),
         ({}, LOGIN, True, f"this is not a signed-in page of app.example.org; {READS}"),
         (
             {},

@@ -210,7 +210,10 @@ class Driver:
         with suppress(BrowserError):  # an error page has no storage
             storage = window.page.evaluate(_READ_STORAGE_SCRIPT)
         for owner, names in (
-            (window, ("visited", *_PAGE_ATTRIBUTES, "loaded_at", "last_fetched_url")),
+            (
+                window,
+                ("visited", *_PAGE_ATTRIBUTES, "loaded_at", "last_fetched_url", "unauthorized_requests"),
+            ),
             (self._traffic, Traffic.STATE),
         ):
             for name in names:
