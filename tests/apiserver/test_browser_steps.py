@@ -228,7 +228,7 @@ def test_no_credential_follows_a_redirect(run: FinishedRun) -> None:
 def test_failure_has_a_screenshot(run: FinishedRun) -> None:
     assert "window 1 (alice).png" in json.dumps(run.scenarios["not-denied"])
     assert "after the action.jpg" in json.dumps(run.scenarios["shown-cookie"])
-    assert "image/png" not in json.dumps(run.scenarios["shown-cookie"])
+    assert "image/png" in json.dumps(run.scenarios["shown-cookie"])
 
 
 def test_no_file_contains_a_secret(run: FinishedRun) -> None:
