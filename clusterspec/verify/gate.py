@@ -49,6 +49,7 @@ def _store_outcome(attempt: Attempt, tracker: NewRunTracker, outcome: Outcome, r
     except store.UnreadableRun:
         attempt.fail(reason)
         return
+    attempt.withdraw()
     item = Item("upgrade-gate", VERDICT_BY_COLOUR[outcome.word], reason)
     publish.save_run(attempt.out, replace(saved, conclusion=Conclusion((item,), reason)), attempt.redactor)
 

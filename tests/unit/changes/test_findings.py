@@ -98,7 +98,7 @@ def test_already_outdated_pins_do_not_block_an_upgrade():
 def test_upgrade_gate_compares_the_after_run_with_the_saved_before_run(tmp_path, monkeypatch, capsys):
     runs = iter((crashing(WIKI), crashing(WIKI, SHOP, day=2)))
 
-    def specification(*_):
+    def specification(*_, **__):
         Recorder(tmp_path).whole_run(record := next(runs))
         return evaluate_saved_run(record, [], "")
 
@@ -106,6 +106,7 @@ def test_upgrade_gate_compares_the_after_run_with_the_saved_before_run(tmp_path,
     inventory = SimpleNamespace(cluster=SimpleNamespace(name="home"), nightly=SimpleNamespace(deadline=60))
     order = SimpleNamespace(
         inventory=inventory,
+        file=tmp_path / "inventory.toml",
         out=tmp_path,
         memory=tmp_path / "night.json",
         hold_lock=nullcontext,
