@@ -69,6 +69,11 @@ def format_table(cases: Sequence[Case], results: Sequence[Result]) -> Iterator[s
             "0",
         ),
         ("the same for all harmless changes", list_untested(harmless), ""),
+        (
+            "harmless, with an object that nothing has used, in either mode: unknown without `--accept-changes`",
+            [_has_unused_object(by_name[case.name]) for case in harmless],
+            "at most 4 of 20",
+        ),
     ):
         yield f"| {title} | {sum(matches)} of {len(matches)} | {target} |"
     timed = [result for result in results if REFERENCE in result.verdicts]
@@ -81,6 +86,11 @@ def format_table(cases: Sequence[Case], results: Sequence[Result]) -> Iterator[s
     yield "|---|---|---|---|"
     for case, outcome in outcomes.items():
         yield f"| {case.name} | {case.kind} | {outcome[NETWORK]} | {outcome[INVENTORY]} |"
+
+
+def _has_unused_object(result: Result) -> bool:
+    coverages = (verdict.answer.get("coverage", {}) for verdict in result.verdicts.values())
+    return any(entry["evidence"] == "not-run" for one in coverages for entry in one.get("objects", ()))
 
 
 def _format_time_ratio(timed: Sequence[Result]) -> str:

@@ -98,7 +98,9 @@ class Live:
         return self._run(moment, "check")
 
     def verify(self, moment, *, waits=False):
-        return self._run(moment, "verify", "--revision=HEAD", f"--timeout={'20s' if waits else '10m'}")
+        return self._run(
+            moment, "verify", "--revision=HEAD", "--accept-changes", f"--timeout={'20s' if waits else '10m'}"
+        )
 
     def _run(self, moment, *arguments):
         self.recorder.moment(moment)

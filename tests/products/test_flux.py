@@ -25,7 +25,7 @@ def test_a_commit_is_green_only_if_flux_has_applied_it(story, flux, tmp_path, mo
     def verify(timeout):
         capfd.readouterr()
         checkout = f"--repository={flux.checkout.folder}"
-        main(["verify", "--short", "--revision=HEAD", checkout, f"--timeout={timeout}s"])
+        main(["verify", "--short", "--accept-changes", "--revision=HEAD", checkout, f"--timeout={timeout}s"])
         printed = capfd.readouterr()
         with (tmp_path / "printed.log").open("a") as log:
             log.write(printed.err + printed.out)
@@ -80,6 +80,7 @@ def test_secret_values_are_released_during_the_health_checks(flux, tmp_path, mon
         main(
             [
                 "verify",
+                "--accept-changes",
                 "--short",
                 "--revision=HEAD",
                 f"--repository={flux.checkout.folder}",

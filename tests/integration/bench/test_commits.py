@@ -395,8 +395,17 @@ def test_the_unseen_table_ignores_findings_of_neighbours_and_times_only_green_pa
         )
         for number, (kind, *verdicts) in enumerate(runs)
     ]
-    figures = [line.split(" | ")[1] for line in list(unseen_table.format_table(listed, saved))[2:9]]
-    assert figures == ["1 of 2", "0 of 2", "1 of 2", "1 of 2", "1 of 2", "1 of 2", "0.50 (1 of 2 pairs)"]
+    figures = [line.split(" | ")[1] for line in list(unseen_table.format_table(listed, saved))[2:10]]
+    assert figures == [
+        "1 of 2",
+        "0 of 2",
+        "1 of 2",
+        "1 of 2",
+        "1 of 2",
+        "1 of 2",
+        "0 of 2",
+        "0.50 (1 of 2 pairs)",
+    ]
 
 
 @pytest.mark.parametrize("witness_only", [False, True])
