@@ -129,7 +129,7 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
     counts = dict.fromkeys(Verdict, 0) | Counter(result.verdict for result in results if not result.known)
     mismatches, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)
     run_reasons = [*_list_run_reasons(run, results, counts), *mismatches]
-    notes += _list_notes(run, results)
+    notes += () if run.is_attempt else _list_notes(run, results)
     passing = tuple(result for result in results if result.planned_passes)
     if passing:
         names = text.join_with_and([f"“{result.scenario.name}”" for result in passing])

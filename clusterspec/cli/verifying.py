@@ -144,10 +144,7 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
             f"This run is the baseline of the next change. Accept the present state with `{accept_command}`"
         )
     coverage = replace(verification.coverage, required=args.require_coverage, remedy=remedy)
-    if args.passed:  # the baseline is seconds old, so the command has caused what controllers changed too
-        coverage = replace(
-            coverage, objects=tuple(replace(one, is_derived=False) for one in coverage.objects)
-        )
+    coverage = coverage.of_command() if args.passed else coverage
     verification = replace(verification, coverage=coverage).require_evidence()
     conclusion = verification.conclude()
     colour = conclusion.verdict.colour

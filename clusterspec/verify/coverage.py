@@ -1,7 +1,7 @@
 """Change coverage: the strongest evidence that each changed object works, and its presentation."""
 
 from collections.abc import Iterator
-from dataclasses import dataclass
+from dataclasses import dataclass, replace
 from typing import Any, Literal
 
 from clusterspec import text
@@ -88,6 +88,23 @@ class Coverage:
         return not self.unknown_reason and all(
             entry.strength >= LEVELS.index(level) for entry in self.objects
         )
+
+    def of_command(self) -> Coverage:
+        """Return the coverage of a wrapped command, whose baseline is only seconds old.
+
+        The command has also caused what controllers changed. If it has changed nothing, it may be a retry, which must
+        not turn green only because the first attempt has made the change.
+        """
+        is_retry = all(entry.is_earlier for entry in self.objects)
+        objects = (
+            replace(
+                entry,
+                is_derived=False,
+                is_earlier=entry.is_earlier and not (is_retry and entry.level == "not-run"),
+            )
+            for entry in self.objects
+        )
+        return replace(self, objects=tuple(objects))
 
     def list_items(self) -> Iterator[Item]:
         """Yield each object that needs evidence, with its verdict.

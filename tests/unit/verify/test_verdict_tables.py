@@ -362,6 +362,19 @@ def test_missing_evidence_turns_a_green_verdict_into_unknown(coverage, flaw):
     assert [item.verdict for item in found.conclude().items[1:]] == [Verdict.NOT_RUN]
 
 
+@pytest.mark.parametrize(
+    ("objects", "untested"),
+    [
+        ((replace(NOT_RUN, is_derived=True),), [SETTINGS]),
+        ((replace(NOT_RUN, is_earlier=True),), [SETTINGS]),
+        ((replace(NOT_RUN, is_earlier=True), *ONLY_READY.objects), []),
+    ],
+    ids=["by a controller", "a retry", "another change"],
+)
+def test_a_wrapped_command_needs_evidence_for_its_effects_also_when_it_is_retried(objects, untested):
+    assert cover(*objects).of_command().untested == untested
+
+
 def test_missing_evidence_leaves_a_red_verdict_red():
     verification = make_verification(colour="red", coverage=cover(NOT_RUN))
     assert verification.require_evidence() is verification
