@@ -195,7 +195,7 @@ CASES = {
         "unknown: would repeat a request",
     ),
     "own-step": (get("/a") + "Then the response status is 999", "pass"),
-    "optional": ('When "zed" sends GET to "/a"\n' + OK, "unsupported: [users.zed]"),
+    "optional": ('When "zed" sends GET to "/a"\n' + OK, "not-run: [users.zed]"),
 }
 OWN_STEP = '\nfrom pytest_bdd import then\n@then("the response status is 999")\ndef own(request):\n    assert request\n'
 MISTAKES = {

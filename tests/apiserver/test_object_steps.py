@@ -34,9 +34,9 @@ CASES = {
     'the CronJob "default/absent" runs successfully': "fail: does not exist",
     'the CronJob "default/slow" runs successfully': "fail: has not finished",
     'the command "true" succeeds in the Deployment "default/absent"': "fail: has a ready pod",
-    'the sysctl "vm.swappiness" is 0 on every node': "unsupported: probe",
-    'the Vault secret "kv/a" has the key "b"': "unsupported: vault-token",
-    'the PromQL query "up" is 1': "unsupported: metrics",
+    'the sysctl "vm.swappiness" is 0 on every node': "not-run: probe",
+    'the Vault secret "kv/a" has the key "b"': "not-run: vault-token",
+    'the PromQL query "up" is 1': "not-run: metrics",
 }
 
 

@@ -33,15 +33,15 @@ def run(operator, command, status=0):
     return output
 
 
-def verdicts(operator, command):
-    run(operator, f"{command} --run-dir=out")
+def verdicts(operator, command, status):
+    run(operator, f"{command} --run-dir=out", status)
     results = json.loads((operator.folder / "out/results.json").read_text())
     return {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
 
 
 def test_commands_use_the_current_context_and_init_completes_a_partial_inventory(operator):
     file = operator.folder / "inventory.toml"
-    run(operator, "verify -- kubectl create configmap note")
+    run(operator, "verify --accept-changes -- kubectl create configmap note")
     run(operator, "drift --accept")
     file.write_text(f'{SMALL}[nightly]\nnotifications = "pager"\n[credentials]\npager.file = "pager"\n')
     file.with_name("pager").write_text("json://127.0.0.1:1")
@@ -72,10 +72,10 @@ def test_ca_file_applies_to_all_commands_and_writing_scenarios_need_an_explicit_
         run(operator, check, 1)
         (operator.folder / "inventory.toml").write_text(f'[cluster]\nca_file = "{ca_file}"\n')
         run(operator, check)
-        for command, verdict in (
-            ("run may-write hosts-have-certificates", "unsupported"),
-            ("nightly --profile=smoke", "unsupported"),
-            ("run may-write hosts-have-certificates --context=home", "pass"),
+        for command, verdict, status in (
+            ("run may-write hosts-have-certificates", "not-run", 2),
+            ("nightly --profile=smoke", "not-run", 2),
+            ("run may-write hosts-have-certificates --context=home", "pass", 0),
         ):
-            results = verdicts(operator, command)
+            results = verdicts(operator, command, status)
             assert (results["hosts-have-certificates"], results["may-write"]) == ("pass", verdict)
