@@ -17,7 +17,7 @@ from clusterspec.health.fields import get_owner, is_scratch
 from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots import live
-from clusterspec.health.snapshots.live import SecretDetail
+from clusterspec.health.snapshots.secret_detail import SecretDetail
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 from clusterspec.kube import flux, routes
 from clusterspec.kube.objects import ref_of

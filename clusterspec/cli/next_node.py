@@ -22,7 +22,7 @@ if TYPE_CHECKING:
     from clusterspec.findings.finding import Finding
     from clusterspec.findings.rule import Check
     from clusterspec.health.snapshot import Snapshot
-    from clusterspec.health.snapshots.live import SecretDetail
+    from clusterspec.health.snapshots.secret_detail import SecretDetail
     from clusterspec.probes.cluster.kubeapi import Api
 
 _HELP_DETAILS = """\

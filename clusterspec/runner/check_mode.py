@@ -20,7 +20,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.runner.verdicts import Unsupported
 
 if TYPE_CHECKING:
-    from clusterspec.health.snapshots.live import SecretDetail
+    from clusterspec.health.snapshots.secret_detail import SecretDetail
 
 _ESSENTIAL = frozenset({"daemonsets", "deployments", "events", "pods", "statefulsets"})
 """Resources without which a passing check is meaningless. Their probes handle 403 Forbidden themselves."""

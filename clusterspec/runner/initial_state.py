@@ -5,7 +5,7 @@ from functools import partial
 
 from clusterspec import changes
 from clusterspec.diagnosis.snapshot import try_observe, value_or
-from clusterspec.health.snapshots.live import SecretDetail
+from clusterspec.health.snapshots.secret_detail import SecretDetail
 from clusterspec.probes.cluster import edits, request_timeout
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve

@@ -19,6 +19,7 @@ import pytest
 
 from clusterspec import paths, plugin, suites
 from clusterspec.compat import table as former
+from clusterspec.health.snapshots.secret_detail import SecretDetail
 from clusterspec.inventory import Inventory, InventoryErrors, load
 from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import pause
@@ -28,7 +29,6 @@ from clusterspec.provisioning.lab.artifacts import tools as lab_tools
 from clusterspec.provisioning.private_ca import trust_ca
 from clusterspec.reports import gitignore, store
 from clusterspec.runner import layout
-lazy from clusterspec.health.snapshots.live import SecretDetail
 
 SPECIFICATION = "steps"
 """The folder of the step modules; everything else that pytest collects is an ordinary test."""

@@ -10,7 +10,7 @@ from clusterspec import health, paths
 from clusterspec.health.backups import restores, table
 from clusterspec.health.gitops import settling
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.snapshots.live import SecretDetail
+from clusterspec.health.snapshots.secret_detail import SecretDetail
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild

@@ -12,7 +12,7 @@ from clusterspec.health.backups import table
 from clusterspec.health.backups.model import INLINE_VOLUME
 from clusterspec.health.secrets.unread import find_unread_secrets, list_backup_secrets
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.snapshots.live import SecretDetail
+from clusterspec.health.snapshots.secret_detail import SecretDetail
 from clusterspec.inventory import Inventory
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.provisioning.rebuild import live, restore_needs

@@ -8,7 +8,7 @@ from datetime import datetime
 from functools import partial
 from pathlib import Path
 
-from clusterspec.health.snapshots.live import SecretDetail
+from clusterspec.health.snapshots.secret_detail import SecretDetail
 from clusterspec.inventory import Inventory
 from clusterspec.inventory.problem import UserError
 from clusterspec.inventory.rebuild import Rebuild

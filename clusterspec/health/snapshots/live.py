@@ -3,7 +3,6 @@
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import Literal
 from urllib.parse import urlencode
 
 from clusterspec.findings.ref import Ref
@@ -16,6 +15,7 @@ from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.secrets.unread import list_backup_secrets
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.snapshots.scrubbing import Scrubber
+from clusterspec.health.snapshots.secret_detail import DECLINED, SecretDetail
 from clusterspec.health.snapshots.secret_requests import SecretResponse, fetch_secrets, list_pod_secrets
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.kube._pods import list_container_statuses
@@ -28,14 +28,6 @@ from clusterspec.probes.cluster.resources import Served
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 
-SecretDetail = Literal["none", "names", "referenced", "keys"]
-"""How much to read from Secrets. Of a whole Secret, the keys are kept and the values are discarded.
-
-"names" fetches only the names, and "keys" all Secrets. "referenced" fetches the names, and the Secrets that objects
-refer to or whose values a quoted log may contain. "none" and "names" must be the user's own choice, because verdicts
-then do without the keys.
-"""
-DECLINED: tuple[SecretDetail, ...] = ("none", "names")
 _MAX_SINGLE_REQUESTS = 100
 """With more Secrets to read than this, one list is faster."""
 
