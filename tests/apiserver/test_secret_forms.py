@@ -148,6 +148,9 @@ def test_no_output_contains_a_fragment_of_a_secret(run: FinishedRun) -> None:
     assert {name: found for name, found in pieces.items() if found} == {}
 
 
-def test_no_screenshot_is_kept(run: FinishedRun) -> None:
-    assert [name for name in run.outputs if name.endswith(".png")] == []
-    assert sum("no picture of" in json.dumps(scenario) for scenario in run.scenarios) == BROWSER_CASES
+def test_a_screenshot_is_kept_with_masked_passwords_but_not_with_a_seed(run: FinishedRun) -> None:
+    """A page with a TOTP seed may also show it as a QR code. test_pictures.py compares masked pictures."""
+    passwords, seeds = map(json.dumps, run.scenarios[HTTP_CASES:])
+    (picture,) = (name for name in run.outputs if name.endswith(".png"))
+    assert Path(picture).name in passwords
+    assert "no picture of" in seeds

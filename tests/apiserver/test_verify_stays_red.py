@@ -12,10 +12,13 @@ def test_an_incorrect_fix_stays_red_until_the_correct_fix(verify, server):
     server.kubectl("-n", "shop", "create", "service", "clusterip", "maps", "--tcp=8080")
     server.kubectl("-n", "shop", "patch", "service", "maps", "-p", '{"spec":{"selector":null}}')
     server.kubectl("-n", "shop", "create", "ingress", "maps", "--default-backend=maps:8080")
-    for port, verdict in ((80, "red"), (8000, "red"), (8080, "green")):
+    # The last change resolves the problem, but no request has used the Ingress.
+    for port, verdict in ((80, "red"), (8000, "red"), (8080, "unknown")):
         patch = {"spec": {"defaultBackend": {"service": {"port": {"number": port}}}}}
         result = verify(*kubectl("patch", "ingress", "maps", "-p", json.dumps(patch)))
         assert result["verdict"] == verdict, result
+    assert result["problems"] == []
+    assert verify("--accept-changes")["verdict"] == "green"
 
 
 def test_a_deleted_pvc_is_red_until_data_loss_is_allowed(verify, server):

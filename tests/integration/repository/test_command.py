@@ -193,7 +193,7 @@ def test_the_workflows_check_a_pull_request_against_its_base(tmp_path, image, st
         (check,) = (step for step in steps(name) if "--against" in step.get("run", ""))
         assert (steps(name)[0]["with"], check["env"]) == (
             {"fetch-depth": 0},
-            {"BASE": "${{ github.base_ref }}"},
+            {"BASE": "${{ github.base_ref }}", "CLUSTERSPEC_DOWNLOAD_PROGRAMS": "1"},
         )
     write(
         tmp_path, {"clusterspec/bin/clusterspec": f'#!/bin/sh\nexec "{sys.executable}" -m clusterspec "$@"\n'}
