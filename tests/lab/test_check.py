@@ -53,7 +53,7 @@ def test_full_network_check_is_green_and_includes_the_sign_in_scenarios(green, n
 
 
 def test_verify_checks_the_websites_and_is_green(green, network, tmp_path):
-    """Without an earlier run, every website may have changed."""
-    green("verify", *network)
+    """Without an earlier run, every website may have changed, and the user must accept the present state."""
+    green("verify", "--accept-changes", *network)
     results = json.loads((tmp_path / "reports/out/results.json").read_text())
     assert {each["id"] for each in results["scenarios"] if each["verdict"] == "pass"} >= WEBSITES

@@ -3,9 +3,10 @@
 import re
 from urllib.parse import unquote_plus
 
-from clusterspec.probes.browser.page_secrets import UNIQUE_VALUE
 from clusterspec.redaction import names
 
+UNIQUE_VALUE = re.compile(r"u[0-9a-f]{10}")
+"""The value of `{unique}`, which is no secret, and which the user needs in order to find leftover data."""
 _NAME = re.compile(r"[\w.\[\]-]{1,30}")
 _WORD = r"[a-z]{1,16}(?:[A-Z][a-z]{2,15}){0,2}|[A-Z][a-z]{1,15}|[A-Z]{1,8}|\d{1,5}"
 _PART = rf"(?:{UNIQUE_VALUE.pattern}|{_WORD})"

@@ -13,6 +13,7 @@ from typing import TYPE_CHECKING, NamedTuple
 
 from clusterspec.probes.browser._dom import build_script
 from clusterspec.probes.browser._page_text import list_loaded_frames
+from clusterspec.probes.browser._urls import UNIQUE_VALUE
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.redaction import _excerpts, names
 from clusterspec.redaction.shapes import redact_patterns
@@ -21,8 +22,6 @@ from clusterspec.text import sanitize_text
 if TYPE_CHECKING:
     from playwright.sync_api import Frame, Page
 
-UNIQUE_VALUE = re.compile(r"u[0-9a-f]{10}")
-"""The value of `{unique}`, which is no secret, and which the user needs in order to find leftover data."""
 _MARKER = "(not shown)"
 _ANY_MARKER = re.compile(r"(?:\[redacted[^\]\n]*\]|\(not shown\))+")
 _MIN_DISTINCT_LENGTH, _MIN_DISTINCT_CHARACTERS = 8, 3
