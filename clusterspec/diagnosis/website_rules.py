@@ -127,8 +127,8 @@ CALLBACK_NOT_SERVED = Rule(
 NO_LONGER_SERVED = Rule(
     "NoLongerServed",
     summary=(
-        "A URL that worked in an earlier run and is still needed no longer works. "
-        "It remains a problem until the URL works again, for at most a week."
+        "A URL is still needed, and is known to have worked, but it fails. "
+        "It is a problem until the URL works again, for at most a week."
     ),
     remediation="Revert the recent change to the route, its controller or the application's settings.",
     failing="After a change to `rewrite-target`, the path `/api` returns 404.",

@@ -57,7 +57,7 @@ class UnreadSecrets:
 
 
 def find_unread_secrets(snapshot: Snapshot, secrets: Iterable[Ref] | None = None) -> UnreadSecrets:
-    """Return those of the Secrets that were not read; by default, of all that workloads and backups require."""
+    """Return the unread Secrets among `secrets`, which defaults to all that workloads and backups require."""
     if secrets is None:
         secrets = (*list_workload_secrets(snapshot), *list_backup_secrets(snapshot))
     reasons = {

@@ -38,9 +38,12 @@ _EXERCISE = "Check it yourself, or add a feature that uses it."
 
 
 class Judge:
-    """Builds the `Result` of a run. `untested` has the objects whose state says nothing about the repository.
+    """Builds the `Result` of a run.
 
-    A placeholder has run instead of those in `replaced`.
+    Attributes:
+        untested: The objects whose state says nothing about the repository.
+        replaced: The workloads that a placeholder has replaced.
+
     """
 
     def __init__(
