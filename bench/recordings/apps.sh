@@ -10,15 +10,17 @@ export HOME=$PWD
 
 install_all() {
   cd "$WORK"
-  apt-get install -y --no-install-recommends php-cli php-sqlite3 php-mbstring sqlite3
+  apt-get install -y --no-install-recommends php-cli php-sqlite3 php-mbstring sqlite3 \
+    mariadb-server php-mysql wordpress wordpress-theme-twentytwentythree redmine-sqlite redmine ruby-webrick
   apt-get download 'adminer=4.8.1-1'
   apt-get install -y --no-install-recommends --download-only -o "Dir::Cache::archives=$WORK" 'qbittorrent-nox=4.5.2*'
   for package in ./*.deb; do dpkg -x "$package" debian; done
   python3 -m venv py && py/bin/pip install sqlite-web==0.8.2 'django==5.2.*'
   python3 -m venv zope && zope/bin/pip install Zope Paste
   GOBIN=$WORK go install github.com/pocketbase/pocketbase/examples/base@v0.40.4
+  GOBIN=$WORK go install github.com/go-shiori/shiori@v1.8.0
   npm install --ignore-scripts --prefix tiddlywiki tiddlywiki@5.4.1
-  for package in copyparty==1.20.26 jupyterlab==4.6.6 ihatemoney==7.2.1; do
+  for package in copyparty==1.20.26 jupyterlab==4.6.6 ihatemoney==7.2.1 mlflow==3.19.0; do
     python3 -m venv "${package%==*}" && "${package%==*}/bin/pip" install "$package"
   done
 }
@@ -133,6 +135,76 @@ print(*(entry['id'] for entry in root._objects), sep='\\n')"
 find_zope() { ss -Hltnp 'sport = 9000' | grep -oP 'pid=\K\d+'; }
 break_zope() { prlimit --pid "$(find_zope)" "--fsize=$(stat -c %s var/Data.fs):unlimited"; }
 repair_zope() { prlimit --pid "$(find_zope)" --fsize=unlimited; }
+
+start_mlflow() {
+  MLFLOW_SERVER_ENABLE_JOB_EXECUTION=false MLFLOW_DISABLE_TELEMETRY=true PATH=$WORK/mlflow/bin:$PATH \
+    exec mlflow server --port 9000 --workers 1 --backend-store-uri sqlite:///mlflow.db
+}
+seed_mlflow() { curl -fsS --json '{"name": "Tax records"}' http://127.0.0.1:9000/api/2.0/mlflow/experiments/create; }
+list_mlflow() { query mlflow.db "SELECT name FROM experiments WHERE lifecycle_stage = 'active'"; }
+break_mlflow() { refuse_inserts mlflow.db experiments; }
+repair_mlflow() { accept_inserts mlflow.db; }
+
+start_shiori() {
+  export SHIORI_DIR=$PWD
+  "$WORK/shiori" add --offline --title 'Tax records' http://127.0.0.1:9/taxes
+  query shiori.db "INSERT INTO account (username, password, owner, config)
+    VALUES ('alice', '$(php -r 'echo password_hash(getenv("TESTER_PASSWORD"), PASSWORD_BCRYPT);')', 1, '{}')"
+  exec "$WORK/shiori" server --address 127.0.0.1 --port 9000
+}
+seed_shiori() { :; }
+list_shiori() { query shiori.db 'SELECT title FROM bookmark'; }
+break_shiori() { refuse_inserts shiori.db bookmark; }
+repair_shiori() { accept_inserts shiori.db; }
+
+start_redmine() {
+  cp /var/lib/dbconfig-common/sqlite3/redmine/instances/default/redmine_default redmine.db
+  cat >config.ru <<END
+require "webrick"
+require "/usr/share/redmine/config/environment"
+Attachment.storage_path = "$PWD/files"
+User.current = User.find_by_login("admin")
+User.current.update!(login: "alice", password: ENV["TESTER_PASSWORD"], must_change_passwd: false)
+Setting.login_required = "1"
+project = Project.create!(name: "House", identifier: "house")
+Issue.create!(project: project, tracker: Tracker.first, author: User.current, subject: "Tax records")
+run Rails.application
+END
+  DATABASE_URL=sqlite3:$PWD/redmine.db RAILS_ENV=production REDMINE_INSTANCE=default RAILS_SERVE_STATIC_FILES=1 \
+    exec env --chdir=/usr/share/redmine rackup -s webrick -E production -o 127.0.0.1 -p 9000 "$PWD/config.ru"
+}
+seed_redmine() { :; }
+list_redmine() { query redmine.db 'SELECT subject FROM issues'; }
+break_redmine() { refuse_inserts redmine.db issues; }
+repair_redmine() { accept_inserts redmine.db; }
+
+query_wordpress() { mariadb --no-defaults --socket="$PWD/db.sock" --skip-column-names "$@"; }
+start_wordpress() {
+  mariadb-install-db --no-defaults --datadir="$PWD/db"
+  mariadbd --no-defaults --user=root --datadir="$PWD/db" --socket="$PWD/db.sock" --skip-networking &
+  until query_wordpress -e 'CREATE DATABASE blog'; do sleep 1; done
+  cp -rL /usr/share/wordpress site
+  cat >site/wp-config.php <<END
+<?php
+const DB_NAME = "blog", DB_USER = "root", DB_PASSWORD = "", DB_HOST = "localhost:$PWD/db.sock";
+const WP_HOME = "http://127.0.0.1:8000", WP_SITEURL = WP_HOME, DISABLE_WP_CRON = true, WP_HTTP_BLOCK_EXTERNAL = true;
+\$table_prefix = "wp_";
+require_once __DIR__ . "/wp-settings.php";
+END
+  # The last statement dismisses the editor's welcome dialog, which a person sees only once.
+  php -r 'const WP_INSTALLING = true; require "site/wp-load.php"; require "site/wp-admin/includes/upgrade.php";
+    wp_install("Blog", "alice", "a@example.com", false, "", getenv("TESTER_PASSWORD")); update_option("permalink_structure", "");
+    update_user_meta(1, "wp_persisted_preferences", ["core/edit-post" => ["welcomeGuide" => false]]);'
+  PHP_CLI_SERVER_WORKERS=3 exec php -d display_errors=0 -S 127.0.0.1:9000 -t site
+}
+seed_wordpress() { :; }
+list_wordpress() { query_wordpress blog -e "SELECT post_title FROM wp_posts WHERE post_status IN ('publish', 'draft')"; }
+# The editor inserts an empty post when it opens, and saves by updating that.
+break_wordpress() {
+  query_wordpress blog -e "CREATE TRIGGER refuse BEFORE UPDATE ON wp_posts FOR EACH ROW
+    SIGNAL SQLSTATE '45000' SET MESSAGE_TEXT = 'The table is full'"
+}
+repair_wordpress() { query_wordpress blog -e 'DROP TRIGGER refuse'; }
 
 case $1 in
 install) install_all ;;
