@@ -41,6 +41,7 @@ class Refusal:
 
     def __str__(self) -> str:
         text = " ".join(_excerpts.make_page_excerpt(self.message, _MAX_QUOTE_LENGTH).split())
+        text += " …" if len(self.message) > _MAX_QUOTE_LENGTH else ""
         if not self.write.failure:
             return f"the alert “{text}” after {self.write.summary}"
         return f"{self.write.summary} “{text}”" if text else self.write.summary

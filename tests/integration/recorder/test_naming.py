@@ -4,6 +4,7 @@ import pytest
 from playwright.sync_api import sync_playwright
 
 from clusterspec._recorder.naming import Replica
+from clusterspec._recorder.plugin import _read_application_name
 from clusterspec._recorder.recording import Recording
 from clusterspec._recorder.sentences import Writer
 from clusterspec._recorder.transcript import Transcript
@@ -32,6 +33,10 @@ CASES = {
         'clicks "New folder"',
     ),
     "long list": (f"<table>{LONG_LIST}</table>", 'clicks "Delete" next to "Item 2500"'),
+    "icon without a name": (
+        '<p><button><i class="fa-pen"></i></button><button data-it><i class="fa-star"></i></button>',
+        'clicks the element "button:has(.fa-star)"',
+    ),
     "editor in a frame": (
         """<iframe id=it class=editor></iframe><script>it.contentDocument.designMode = "on"</script>""",
         'clicks the element "#it"',
@@ -63,7 +68,7 @@ def record(browser, html, act):
 @pytest.mark.parametrize("name", CASES)
 def test_clicked_element_is_named_with_the_own_row_only_if_it_belongs_to_it(browser, name):
     html, expected = CASES[name]
-    assert record(browser, html, lambda page: page.click("#it")) == [f"she {expected}"]
+    assert record(browser, html, lambda page: page.click("#it, [data-it]")) == [f"she {expected}"]
 
 
 @pytest.mark.parametrize(
@@ -84,6 +89,18 @@ def test_next_to_never_finds_the_control_of_another_row(browser, rows, count):
     with browser.new_page() as page:
         page.set_content(f"<div>{rows}</div>")
         assert len(elements.find_elements(page, "button or link", "Delete", "Own")) == count
+
+
+@pytest.mark.parametrize(
+    ("title", "path", "expected"),
+    [("phpMyAdmin 5.2.1deb1", "/", "phpMyAdmin"), ("Users", "/users", ""), ("Users", "/", "Users")],
+)
+def test_application_name_is_neither_a_version_nor_the_name_of_the_page(browser, title, path, expected):
+    with browser.new_page() as page:
+        html = f"<title>{title}</title><h1>{title}</h1>"
+        page.route("**", lambda route: route.fulfill(body=html, content_type="text/html"))
+        page.goto(f"http://app.test{path}")
+        assert _read_application_name(page, Writer(Redactor(), [])) == expected
 
 
 @pytest.mark.parametrize(("rest", "expected"), [("is now live", " is now live"), ("was added at 10:41", "")])

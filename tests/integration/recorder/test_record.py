@@ -306,11 +306,13 @@ def test_recording_is_repaired_by_its_replay_and_its_cleanup_spares_the_owner(su
     assert board.notes == ["Tax records"]
 
 
-def test_replay_names_the_step_at_which_it_stops(suite):
+def test_replay_uses_a_new_password_and_names_the_step_at_which_it_stops(suite):
     board, file = suite.board, suite.folder / "features/recorded_journey.feature"
     with (suite.folder / "inventory.toml").open("a") as inventory:
         inventory.write('[timeouts]\nwebsite_answers = "10s"\n')
     with record(suite, "--replay") as (process, person, word):
+        person.click("secret")
+        person.do("type", TYPED_SECRET)
         person.click("title")
         person.do("type", f"Milk {word}\r")
         person.wait_for(f"add Milk {word}")
@@ -323,7 +325,9 @@ def test_replay_names_the_step_at_which_it_stops(suite):
     assert process.returncode == 1, output + errors
     assert "The replay stops at: she " in output
     assert "Disk is full" in output
-    assert "# To do: the replay stopped at the next step." in file.read_text()
+    before_the_stop, _ = file.read_text().split("# To do: the replay stopped at the next step.")
+    assert '"{credentials.mail-password}"' in before_the_stop
+    assert TYPED_SECRET not in output + errors + file.read_text()
 
 
 def test_closing_the_window_without_an_action_writes_no_file(suite):

@@ -156,3 +156,10 @@ def test_one_typed_secret_gets_one_name_and_another_value_gets_another():
         f'"{{credentials.password-{number}}}"' for number in (2, 2, 3)
     ]
     assert writer.new_credentials == {"a": "password-2", "b": "password-3"}
+
+
+def test_each_new_password_gets_one_name_of_its_own(writer):
+    typed = [("first", "Password"), ("first", "Repeat it"), ("second", "Password"), ("third", "API")]
+    steps = [Step("types {}", (Value(text, field, is_secret=True),)) for text, field in typed]
+    names = [re.search(r"credentials\.([\w-]+)", writer.format_step(step)[1])[1] for step in steps]
+    assert names == ["password", "password", "password-2", "api-2"]

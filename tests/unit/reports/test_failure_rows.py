@@ -133,3 +133,11 @@ def test_the_headline_counts_only_the_selected_scenarios() -> None:
 def test_the_page_of_a_run_without_a_cluster_does_not_mention_a_cluster() -> None:
     words = Page(rendered(run(scenario("a"), provider="none"))).text
     assert [each for each in (", none", "cluster's", "was recorded for", "pinned") if each in words] == []
+
+
+def test_steps_are_shown_in_the_order_in_which_they_ran(tmp_path):
+    texts = ("afterwards, close one", "afterwards, close two", "open", "afterwards, close three", "look")
+    steps = tuple(step(f"And {text}", Verdict.FAIL if text == "look" else Verdict.PASS) for text in texts)
+    source = rendered(run(scenario("journey", Verdict.FAIL, steps=steps, is_custom=True)), tmp_path)
+    assert list(dict.fromkeys(re.findall(r"close \w+", source))) == ["close three", "close one", "close two"]
+    assert source.rindex(" look") < source.index("close three")

@@ -126,3 +126,9 @@ def test_a_text_is_found_in_an_encoded_body(encode):
     assert record.add_write("PUT", "http://app.test/", encode(b"Jar u1"), action=1, is_own=True).texts == {
         "Jar u1"
     }
+
+
+def test_a_shortened_error_is_marked():
+    record = load("error-echo")
+    record.alerts = [replace(alert, text="The table is full. " * 20) for alert in record.alerts]
+    assert " …” after HTTP 200" in str(*refused_writes.list_refusals(record))
