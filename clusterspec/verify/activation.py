@@ -75,7 +75,9 @@ class Activation:
     def is_ready(self, ref: Ref) -> bool:
         """Whether an object has a Ready condition for its current generation, or a Ready pod."""
         item = self._snapshot.get(ref)
-        ready, generation = get_condition(item, "Ready"), mapping_or_empty(item, "metadata").get("generation")
+        # A budget's controller sets this condition after it has counted enough healthy pods.
+        ready = get_condition(item, "DisruptionAllowed" if ref.kind == "PodDisruptionBudget" else "Ready")
+        generation = mapping_or_empty(item, "metadata").get("generation")
         is_current = ready.get("observedGeneration", generation) == generation
         return (ready.get("status") == "True" and is_current) or any(map(is_ready, self._list_pods(ref)))
 

@@ -132,6 +132,26 @@ def test_a_changed_cron_job_counts_as_exercised_only_after_a_new_job_has_run(cre
     assert measure_levels(site, JOURNEY) == {"CronJob": level}
 
 
+@pytest.mark.parametrize(
+    ("status", "observed", "level"), [("True", 2, "ready"), ("True", 1, "not-run"), ("False", 2, "not-run")]
+)
+def test_a_disruption_budget_is_ready_if_its_new_version_allows_a_disruption(status, observed, level):
+    original, site = make_site(), make_site()
+    original.add("PodDisruptionBudget", "web", spec={"minAvailable": 2})
+    conditions = [{"type": "DisruptionAllowed", "status": status, "observedGeneration": observed}]
+    site.add(
+        "PodDisruptionBudget", "web", {"conditions": conditions}, {"generation": 2}, spec={"minAvailable": 1}
+    )
+    assert measure_levels(site, original=original) == {"PodDisruptionBudget": level}
+
+
+@pytest.mark.parametrize(("selector", "level"), [({"app": "web"}, "ready"), ({"app": "wbe"}, "not-run")])
+def test_an_unused_service_is_ready_only_in_front_of_a_ready_workload(selector, level):
+    site = make_site()
+    site.add("Service", "metrics", spec={"selector": selector, "ports": [{"port": 80}]})
+    assert measure_levels(site) == {"Service": level}
+
+
 def test_a_helm_release_gets_the_lowest_coverage_level_of_its_changed_objects():
     sites = make_site(), make_site()
     labels = {"helm.toolkit.fluxcd.io/name": "web", "helm.toolkit.fluxcd.io/namespace": "shop"}
