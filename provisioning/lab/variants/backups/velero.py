@@ -107,7 +107,8 @@ UNITS: tuple[Unit[Lab], ...] = (
     Unit(
         name="velero",
         layer=Layer.SERVICES,
-        needs=("nodes", "coredns", "object_store"),
+        # Velero reads the API's resources when it starts. A CRD that appears just then makes its backups fail.
+        needs=("nodes", "coredns", "object_store", "k8up", "barman_cloud"),
         start=install,
         gate=Gate(
             observe=readiness_problems,
