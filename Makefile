@@ -19,7 +19,7 @@ COMMAND :=
 quote = '$(subst ','\'',$(1))'
 SHELL_ARGUMENTS = $(call quote,$(HOST)) $(if $(value COMMAND),sh -c $(call quote,$(value COMMAND)))
 # A process that was killed, or left by os._exit(0), cannot report its own end.
-FINISHED = $(RUN) -m clusterspec.reports --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
+FINISHED = $(RUN) -m clusterspec report --require-finished $(patsubst --run-dir=%,%,$(filter --run-dir=%,$(OPTIONS)))
 OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
 # `check`, `verify` and `run` against a real API server: `make test` runs these, and `make test-integration` does not.
 COMMAND_TESTS := \
@@ -54,7 +54,6 @@ lint: setup ## check style, types, spelling, imports, and dead code
 	$(VENV)/bin/pyright
 	$(VENV)/bin/codespell
 	$(VENV)/bin/lint-imports >/dev/null || $(VENV)/bin/lint-imports
-	$(VENV)/bin/python -m tests.architecture.imports
 	$(VENV)/bin/vulture
 
 test-integration: setup-test test-elsewhere ## run the remaining tests that need no lab; they start Chromium, PowerDNS and other programs
@@ -82,13 +81,13 @@ run: setup-lab ## build the full lab from scratch, test it, write reports/out/in
 ##@ Lab
 
 lab-up: setup-lab ## build the lab and keep it running
-	$(RUN) -m clusterspec.provisioning up
+	$(RUN) -m clusterspec lab up
 
 lab-shell: ## open a shell on the lab's workstation, or on HOST; COMMAND: run that instead
 	@PATH="$(abspath $(VENV))/bin:$$PATH" clusterspec lab shell $(SHELL_ARGUMENTS)
 
 lab-down: ## remove the lab, but keep its persistent keys (layer 00)
-	$(RUN) -m clusterspec.provisioning down
+	$(RUN) -m clusterspec lab down
 
 lab-purge: ## remove every lab on this machine, including the persistent keys and the cache
 	$(RUN) -m clusterspec lab purge --yes
@@ -100,13 +99,13 @@ bootstrap: setup-lab ## build the lab, destroy and rebuild it, run the whole spe
 endif
 
 plan: setup ## print the steps of the lab's bootstrap
-	@$(RUN) -m clusterspec.provisioning plan
+	@$(RUN) -m clusterspec lab plan
 
 artifacts: setup-lab ## build the programs and images of the lab (cached by content)
-	$(RUN) -m clusterspec.provisioning.lab.artifacts
+	$(RUN) -m clusterspec lab cache
 
 report: ## re-evaluate the latest run and write its report
-	$(RUN) -m clusterspec.reports
+	$(RUN) -m clusterspec report
 
 ##@ More tests without a lab
 
@@ -153,7 +152,7 @@ proof-variants: setup-lab ## run the end-to-end tests that are too heavy for CI;
 
 test-all: setup-lab test lint test-integration artifacts ## run the linters, the project's tests, the whole specification and the short end-to-end tests
 	$(RUN) -m pytest $(WITHOUT_LAB)
-	trap '$(RUN) -m clusterspec.provisioning down' EXIT; \
+	trap '$(RUN) -m clusterspec lab down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
 	$(FINISHED); \
 	$(RUN) -m pytest $(PROOF)
@@ -171,7 +170,7 @@ pin: setup ## save the expected result of every scenario next to INVENTORY; FROM
 	$(RUN) -m pytest --no-header -q $(if $(FROM_RUN),--pin-from-run,--pin) $(if $(INVENTORY),--inventory=$(INVENTORY))
 
 rights: setup ## update the permissions and roles in deploy/rbac from the latest run, or from RUN_DIR
-	$(RUN) -m clusterspec.reports rights --save $(RUN_DIR)
+	$(RUN) -m clusterspec report rights --save $(RUN_DIR)
 
 pictures: setup-test ## regenerate the example snapshot and the README screenshots; uses the latest lab run, or RUN_DIR
 	$(RUN) -m bench.corpus.example
@@ -197,12 +196,12 @@ setup-unit:
 # Other targets build the lab's Debian system beside the rest of its artifacts, which saves a minute.
 setup-lab: ## check that this machine can run the lab, then build its Debian system in the cache
 	@./setup.sh $(PYTHON) $(VENV) lab
-	@$(if $(filter setup-lab proof-variants,$(MAKECMDGOALS)),$(RUN) -m clusterspec.provisioning.lab.artifacts --system)
+	@$(if $(filter setup-lab proof-variants,$(MAKECMDGOALS)),$(RUN) -m clusterspec lab cache --system)
 
 $(VENV)/.ready: setup
 
 image: setup-image ## build the OCI image for nightly runs in Kubernetes; PUSH=REGISTRY/NAME:TAG: also push it
-	$(RUN) -m clusterspec.provisioning.image $(if $(PUSH),--push=$(PUSH))
+	$(RUN) -m clusterspec lab image $(if $(PUSH),--push=$(PUSH))
 
 bench: artifacts ## measure the build time and the API outage three times; print the medians
 	$(RUN) -m bench

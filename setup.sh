@@ -92,15 +92,19 @@ install_packages() (
 )
 
 # Scenarios look for kubectl beside Python when pytest is started directly.
-install_kubectl() {
+install_programs() {
     PYTHONPATH=$here "$venv/bin/python" -P -c '
 import pathlib, sys
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda
+folder, *names = sys.argv[1:]
 try:
-    conda.install(["kubectl"], pathlib.Path(sys.argv[1]))
+    if conda.is_platform_supported():
+        conda.install(names, pathlib.Path(folder))
+    else:
+        print(", ".join(names), "are pinned for Linux on x86-64; on this machine they are taken from PATH")
 except UserError as problem:
-    sys.exit(f"error: {problem}")' "$venv/bin"
+    sys.exit(f"error: {problem}")' "$venv/bin" "$@"
 }
 
 install_wheels() {
@@ -132,8 +136,8 @@ install_wheels() {
     rm "$venv/uv.lock"
     # kubectl and the like, from conda-forge.
     case $subset in
-    "") PYTHONPATH=$here "$venv/bin/python" -m clusterspec.provisioning.lab.artifacts --tools "$venv/bin" ;;
-    minimal) install_kubectl ;;
+    "") install_programs kubectl kustomize helm ;;
+    minimal) install_programs kubectl ;;
     esac
     # The command, without an installed copy that would hide this checkout.
     printf '#!/usr/bin/env bash\nPYTHONPATH=%q exec "$(dirname "$0")/python" -P -m clusterspec "$@"\n' \
@@ -210,4 +214,4 @@ fi
 [ -z "$apt" ] || wait "$apt"
 # For the lab and minimal levels, the caller builds the Debian system with the other artifacts.
 [ -z "$system" ] || [ "$venv" = - ] || [ "${3:-}" = lab ] || [ "$level" = minimal ] ||
-    PYTHONPATH=$here "$venv/bin/python" -m clusterspec.provisioning.lab.artifacts --system
+    PYTHONPATH=$here "$venv/bin/python" -m clusterspec lab cache --system

@@ -10,7 +10,7 @@ import json
 from collections.abc import Iterable, Mapping
 from pathlib import Path
 from types import ModuleType
-from typing import Any, NamedTuple, TypeAlias
+from typing import Any, NamedTuple
 
 from _pytest.fixtures import FixtureFunctionDefinition
 from pytest_bdd import parsers
@@ -36,7 +36,7 @@ class StepEntry(NamedTuple):
     pattern: str
 
 
-Entry: TypeAlias = FixtureEntry | StepEntry
+type Entry = FixtureEntry | StepEntry
 
 
 def collect_definitions(module: ModuleType) -> dict[str, FixtureFunctionDefinition]:

@@ -9,11 +9,6 @@ from collections.abc import Iterator
 from types import UnionType
 from typing import Any, cast
 
-__all__ = [
-    "ANY_SHAPE", "JsonObject", "JsonShape", "filter_mappings", "format_json_excerpt", "get_list", "get_mapping",
-    "mapping_or_empty", "parse_json_object", "require_object_list", "require_shape",
-]  # fmt: skip
-
 JsonObject = dict[str, Any]
 JsonShape = type | UnionType | list[Any] | dict[Any, Any]
 """The expected structure of a JSON value.

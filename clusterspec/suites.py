@@ -14,30 +14,7 @@ from pathlib import Path
 from typing import Any, Protocol
 
 from clusterspec import paths, userfiles
-from clusterspec.compat.scenarios import successors
-
-__all__ = [
-    "FEATURES",
-    "ID_TAG_PATTERN",
-    "INVENTORY",
-    "NO_CACHE",
-    "PLUGIN",
-    "STEPS",
-    "ScenarioName",
-    "Suite",
-    "find_feature_files",
-    "find_inventory_suite",
-    "find_suites",
-    "get_python_command",
-    "is_checkout",
-    "is_own",
-    "list_files",
-    "list_selectors",
-    "matches_selector",
-    "pytest_command",
-    "pytest_options",
-    "resolve_path",
-]
+from clusterspec.former_scenarios import successors
 
 FEATURES, STEPS = "features", "steps"
 INVENTORY = "inventory.toml"

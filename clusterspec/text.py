@@ -8,12 +8,6 @@ from datetime import UTC, datetime, timedelta
 from ipaddress import IPv4Address, IPv6Address, ip_address
 from itertools import takewhile
 
-__all__ = [
-    "decode_utf8", "ensure_full_stop", "first_line", "format_age", "format_display_time", "format_duration",
-    "format_size", "format_timestamp", "join_with_and", "make_slug", "parse_utc_time", "pluralize", "sanitize_text",
-    "shorten_around_error", "shorten_error", "truncate_middle",
-]  # fmt: skip
-
 _ANSI = re.compile(r"\x1b(?:\[[0-?]*[ -/]*[@-~]|\][^\x07\x1b]*(?:\x07|\x1b\\)|[@-Z\\-_])")
 # Control characters except tab and newline, surrogates and non-characters (XML 1.0 forbids these three), and
 # bidirectional controls, which can make evidence display something else.

@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Literal
 
 from clusterspec.inventory.problem import Refusal, UserError
+from clusterspec.probes.cluster.kubeconfig import describe_kubeconfig_path
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.kubeconfig import describe_kubeconfig_path
 from clusterspec.provisioning.target import Target
 
 OPTION = "--confirm-target"

@@ -12,20 +12,10 @@ from clusterspec._errors import UserError
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes import sent
 from clusterspec.probes.cluster import kubeconfig
-from clusterspec.probes.cluster.kubeconfig import Kubeconfig, MergedKubeconfigs, describe_kubeconfig_path
+from clusterspec.probes.cluster.kubeconfig import Kubeconfig, MergedKubeconfigs
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.redaction.names import is_secret
 
-__all__ = [
-    "Kubeconfig",
-    "adopt_context",
-    "cluster_name",
-    "describe_kubeconfig_path",
-    "find",
-    "find_files",
-    "load_context",
-    "register_secrets",
-]
 VARIABLE = "KUBECONFIG"
 _DEFAULT_PATH = "~/.kube/config"
 _SECRET_FILE_KEYS = frozenset({"client-key", "tokenFile"})

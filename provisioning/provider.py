@@ -16,8 +16,6 @@ from clusterspec.provisioning.events import Listener, NullListener
 from clusterspec.provisioning.lab import variants
 from clusterspec.provisioning.target import Target
 
-__all__ = ["LeftoverResources", "Provider", "ProviderOptions", "UserError", "provider_for"]
-
 
 @dataclass(frozen=True, slots=True)
 class ProviderOptions:

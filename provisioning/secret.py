@@ -7,7 +7,7 @@ import contextlib
 import hashlib
 import hmac
 import weakref
-from collections.abc import Generator, Iterable
+from collections.abc import Generator
 from typing import NoReturn
 
 from clusterspec.probes import sent
@@ -72,11 +72,3 @@ def notify_of_secrets(listener: sent.Listener) -> Generator[None]:
         yield
     finally:
         sent.LISTENERS.remove(listener)
-
-
-def redact_secrets(text: str, secrets: Iterable[Secret]) -> str:
-    """``text`` with every occurrence of a secret's value replaced by its repr, longest value first."""
-    for secret in sorted(secrets, key=lambda candidate: -len(candidate.reveal())):
-        if secret.reveal():
-            text = text.replace(secret.reveal(), repr(secret))
-    return text

@@ -4,7 +4,3 @@
 ``run_evaluation`` decides the verdict, ``html``, ``results`` and ``junit`` render it, ``publish`` writes the documents.
 ``clusterspec report`` evaluates and renders a saved run again.
 """
-
-from clusterspec.compat import imports
-
-imports.serve(__name__, "reports")

@@ -15,7 +15,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import quote
 
-from clusterspec.compat.baseline_wording import restore_released_wording
+from clusterspec.reports.baseline_wording import restore_released_wording
 from clusterspec.reports.model import Decision, Run, Violation
 from clusterspec.state import atomic
 

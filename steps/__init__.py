@@ -2,7 +2,3 @@
 
 PYTEST_DONT_REWRITE: this module has no assertions, and the rule catalogue may import it before pytest runs.
 """
-
-from clusterspec.compat import imports
-
-imports.serve(__name__, "steps")

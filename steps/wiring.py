@@ -6,7 +6,7 @@ from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NoReturn, Protocol, TypeAlias
+from typing import TYPE_CHECKING, Any, NoReturn, Protocol
 
 from testinfra.host import Host
 
@@ -22,26 +22,26 @@ if TYPE_CHECKING:
     from clusterspec.probes.nameservers.transfer import Record
 
 
-GetNodeVantage: TypeAlias = Callable[[str], Vantage]
+type GetNodeVantage = Callable[[str], Vantage]
 """Takes a node's name; returns the vantage point in that node's network."""
-OfflineNodes: TypeAlias = frozenset[str]
+type OfflineNodes = frozenset[str]
 """The names of the optional nodes that were NotReady or absent when the scenario began."""
 # Takes a node's name; returns a testinfra host for inspecting that node.
-OnNode: TypeAlias = Callable[[str], Host]
-ListNodeServices: TypeAlias = Callable[[str], tuple[NodeService, ...]]
+type OnNode = Callable[[str], Host]
+type ListNodeServices = Callable[[str], tuple[NodeService, ...]]
 """Takes a node's name; returns the services that its init supervises, sorted by name."""
-ListTerminating: TypeAlias = Callable[[], list[str]]
+type ListTerminating = Callable[[], list[str]]
 """Returns the namespaces and volumes of this run's finished scenarios that are still being deleted."""
 # Takes the name of a credential in the inventory; returns the path of a file with its value.
-CredentialFile: TypeAlias = Callable[[str], Path]
-EditOwner: TypeAlias = Callable[[str], None]
+type CredentialFile = Callable[[str], Path]
+type EditOwner = Callable[[str], None]
 """Takes an object as "KIND.GROUP NAMESPACE/NAME", and edits the label that names its Kustomization."""
-KillPod: TypeAlias = Callable[[str, str], None]
+type KillPod = Callable[[str, str], None]
 """Takes a namespace and a pod's name, and deletes the pod without a grace period."""
-InjectFault: TypeAlias = Callable[[str], AbstractContextManager[None]]
+type InjectFault = Callable[[str], AbstractContextManager[None]]
 """Takes a fault's name; returns a context manager that injects the fault and reverts it on exit."""
 # Takes a reason, and stops the scenario as unsupported on this cluster.
-StopAsUnsupported: TypeAlias = Callable[[str], NoReturn]
+type StopAsUnsupported = Callable[[str], NoReturn]
 
 
 class GetPodVantage(Protocol):
@@ -150,9 +150,9 @@ class ScratchZone(Protocol):
     def fill(self, count: int) -> frozenset[Record]: ...
 
 
-ReadFolder: TypeAlias = Callable[[str, str], Mapping[str, str]]
+type ReadFolder = Callable[[str, str], Mapping[str, str]]
 """``read_folder(branch, folder)`` returns a folder's files from the platform's Git repository."""
-EditFile: TypeAlias = Callable[[str, str, Callable[[str], str]], None]
+type EditFile = Callable[[str, str, Callable[[str], str]], None]
 """``edit_file(branch, path, change)`` commits a change to a file in the platform's Git repository."""
 
 

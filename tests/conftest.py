@@ -4,7 +4,6 @@ import gc
 import os
 import signal
 import sys
-from types import ModuleType
 
 import pytest
 from _pytest import pytester
@@ -84,16 +83,6 @@ class KeepingLibraries(pytester.SysModulesSnapshot):
 
 
 pytester.SysModulesSnapshot = KeepingLibraries
-
-
-def patch_current_name(self, target, name, *args, original=pytest.MonkeyPatch.setattr, **kwargs):
-    """Refuse to patch a former name: the patch would have no effect, and the real function would run."""
-    if isinstance(target, ModuleType) and target.__name__.startswith("clusterspec."):
-        assert name in vars(target) or not hasattr(target, name), f"{target.__name__}.{name} was renamed"
-    original(self, target, name, *args, **kwargs)
-
-
-pytest.MonkeyPatch.setattr = patch_current_name
 
 
 def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:

@@ -1,4 +1,4 @@
-"""``python -m nightly`` with the specification and the fake target of a test: python -m tests.nights ROOT ARGUMENTS."""
+"""`clusterspec nightly` with the specification and the fake target of a test: python -m tests.nights ROOT ARGUMENTS."""
 
 import importlib
 import os
@@ -6,7 +6,8 @@ import subprocess
 import sys
 from pathlib import Path
 
-from clusterspec.nightly.__main__ import main
+from clusterspec import cli, paths
+from clusterspec.provisioning import provider
 from tests import warm
 from tests.collection.conftest import FEATURE, INVENTORY, ROOT, STEPS, checkout, with_ids
 
@@ -55,6 +56,6 @@ if __name__ == "__main__":
     fake = importlib.import_module("tests.collection.fake_target")
     importlib.import_module("tests.collection.fake_fault")
     here = Path(sys.argv[1])
-    sys.exit(
-        main(sys.argv[2:], here, lambda inventory, options: fake.FakeProvider(here, inventory, options, ""))
-    )
+    paths.ROOT = here
+    provider.provider_for = lambda inventory, options: fake.FakeProvider(here, inventory, options, "")
+    sys.exit(cli.main(["nightly", *sys.argv[2:]]))

@@ -288,7 +288,7 @@ def remove() -> None:
 
 
 def provisioning(lab: str, *words: str) -> subprocess.CompletedProcess[str]:
-    """Run a command of `python -m provisioning` on the lab with this name."""
+    """Run a command of `clusterspec lab` on the lab with this name."""
     return subprocess.run(command(lab, *words), **_as(lab), capture_output=True, text=True, check=False)
 
 
@@ -303,7 +303,7 @@ def start(lab: str, *words: str, said: Path) -> subprocess.Popen[str]:
 def command(lab: str, *words: str) -> list[str]:
     # Machines have 16 times the weight of a process. Beside those of two labs, a command would starve without as much.
     weight = () if lab == lab_name() else ("nice", "--adjustment=-12")
-    return [*weight, sys.executable, "-m", "provisioning", *words]
+    return [*weight, sys.executable, "-m", "clusterspec", "lab", *words]
 
 
 def _as(lab: str) -> Mapping[str, Any]:

@@ -31,7 +31,7 @@ ROOT = Path(__file__).parents[1]
 _LATER = ("clusterspec.nightly.__main__", "clusterspec.probes.cluster.kubeclient", "xdist.remote")
 _PACKAGES = ("changes", "cli", "diagnosis", "discovery", "faults", "health", "nightly", "reports", "verify")
 """Those whose modules are imported only when a command or a run needs them."""
-_UNUSED = {"former", "mcp_server"}
+_UNUSED = {"mcp_server"}
 _FIRST = dict(os.environ)
 _READ_AT_START = ("LANG", "LC_", "LD_", "PYTHON", "TZ")
 _HARMLESS = {"PYTHONDONTWRITEBYTECODE", "PYTHONPATH"}
@@ -99,7 +99,7 @@ class _DeferredImports:
     def pytest_configure(self) -> None:
         from clusterspec import plugin  # noqa: PLC0415 - after pytest
 
-        for name in (*plugin.CORE_PLUGINS, *plugin.SHARED_STEPS, "clusterspec.compat.replaced_steps"):
+        for name in (*plugin.CORE_PLUGINS, *plugin.SHARED_STEPS):
             importlib.import_module(name)
 
 

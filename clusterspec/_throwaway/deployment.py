@@ -10,6 +10,7 @@ from typing import Any, Literal
 from clusterspec._throwaway import argocd_apps, resource_sets
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory.problem import UserError
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository import read
 from clusterspec.repository.reading import argo
 from clusterspec.repository.reading.charts import CHART_FILE
@@ -18,7 +19,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, join_path
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._bootstrap.argo import find_own_cluster_names
-from clusterspec.repository.values import RenderedObject, UnreadFile, get, walk_values
+from clusterspec.repository.values import RenderedObject, UnreadFile, get
 from clusterspec.text import join_with_and
 
 LEFT_OUT_ANNOTATION = "clusterspec/left-out"

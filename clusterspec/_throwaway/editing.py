@@ -12,6 +12,7 @@ from clusterspec._throwaway import kustomize_patches, yaml_files
 from clusterspec._throwaway.deployment import LEFT_OUT_ANNOTATION, Deployment
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory.problem import UserError
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import charts
 from clusterspec.repository.reading.argo import Source
 from clusterspec.repository.reading.argo_generators import GeneratorExpander
@@ -19,7 +20,7 @@ from clusterspec.repository.reading.argo_templates import fill_template
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES, to_builtin_types
 from clusterspec.repository.reading.paths import is_within, join_path
-from clusterspec.repository.values import Document, RenderedObject, get, iter_mappings, walk_values
+from clusterspec.repository.values import Document, RenderedObject, get, iter_mappings
 
 Edit = Callable[[dict[str, Any]], object]
 """Changes a manifest in place. An emptied manifest is removed from its file."""

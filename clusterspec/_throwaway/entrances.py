@@ -6,11 +6,11 @@ from typing import Any
 
 from clusterspec._throwaway.applications import Layout, get_namespace, is_workload, name_member
 from clusterspec._throwaway.prerequisites import GATEWAY_GROUP, Prerequisite
-from clusterspec.jsonobjects import walk_strings
+from clusterspec.jsonobjects import walk_strings, walk_values
 from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap.steps import Member, Target
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import get, iter_mappings, walk_values
+from clusterspec.repository.values import get, iter_mappings
 
 CLASS_KINDS = ("IngressClass", "GatewayClass")
 _CONTROLLER = re.compile(

@@ -10,12 +10,13 @@ from clusterspec._throwaway.deployment import Deployment, name_release
 from clusterspec._throwaway.editing import Editor
 from clusterspec._throwaway.trimming import Trimmer
 from clusterspec._throwaway.working_tree import Copy
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES, to_builtin_types
 from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within
 from clusterspec.repository.reading.sources import normalize_repo_url
-from clusterspec.repository.values import Document, RenderedObject, get, walk_values
+from clusterspec.repository.values import Document, RenderedObject, get
 from clusterspec.text import join_with_and
 
 RAW_DISKS = "raw disks"

@@ -12,9 +12,10 @@ from clusterspec._throwaway.deployment import Deployment, name_release
 from clusterspec._throwaway.editing import Editor
 from clusterspec.inventory._throwaway import Throwaway, ThrowawayPatch
 from clusterspec.inventory.problem import UserError
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading.argo import Source
 from clusterspec.repository.reading.kustomizations import to_builtin_types
-from clusterspec.repository.values import RenderedObject, get, walk_values
+from clusterspec.repository.values import RenderedObject, get
 
 _SKIPPED = "listed in throwaway.skip"
 

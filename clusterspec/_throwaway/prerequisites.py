@@ -21,12 +21,12 @@ from clusterspec._throwaway.applications import (
     is_workload,
 )
 from clusterspec._throwaway.kustomize_patches import NAME_HASH
-from clusterspec.jsonobjects import walk_strings
+from clusterspec.jsonobjects import walk_strings, walk_values
 from clusterspec.repository.rules import _charts
 from clusterspec.repository.rules._bootstrap import crds, references
 from clusterspec.repository.rules._bootstrap.steps import CRD, Link, Member, Step, Target, Use
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import get, iter_mappings, walk_values
+from clusterspec.repository.values import get, iter_mappings
 
 GATEWAY_GROUP = "gateway.networking.k8s.io"
 Provider = Member | Unit

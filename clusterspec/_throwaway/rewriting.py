@@ -32,12 +32,13 @@ from clusterspec._throwaway.viability import Viability
 from clusterspec._throwaway.working_tree import Copy
 from clusterspec.inventory._throwaway import Throwaway
 from clusterspec.inventory.problem import UserError
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import flux
 from clusterspec.repository.reading.clusters import decode_data
 from clusterspec.repository.reading.kubernetes import build_object
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.rules._bootstrap.steps import Target
-from clusterspec.repository.values import RenderedObject, walk_values
+from clusterspec.repository.values import RenderedObject
 from clusterspec.text import join_with_and
 
 _MAX_PASSES = 4

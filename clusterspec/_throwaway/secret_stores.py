@@ -10,7 +10,8 @@ from typing import Any
 
 from clusterspec._throwaway import outside, sops, yaml_files
 from clusterspec._throwaway.placeholders import CA_NAME, Placeholders
-from clusterspec.repository.values import RenderedObject, get, iter_mappings, walk_values
+from clusterspec.jsonobjects import walk_values
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
 _SECRET_NAME_PATHS = {
     "BitwardenSecret": ("spec", "secretName"),

@@ -14,7 +14,6 @@ from clusterspec import applications
 if TYPE_CHECKING:
     from clusterspec.applications.application import Application
 
-__all__ = ["APPLICATIONS"]
 
 _LITERAL_COOKIES = re.compile(r'\bcookies=(\((?:\s*"[^"]+",?)+\s*\)),')
 

@@ -15,8 +15,6 @@ from clusterspec.changes.model import SHORT_COMMIT_LENGTH
 from clusterspec.health.snapshots import free_text
 from clusterspec.jsonobjects import JsonObject
 
-__all__ = ["Checkout", "Commit", "GitFailed"]
-
 _GIT_TIMEOUT_SECONDS = 20
 _COMMIT_HASH = re.compile(r"[0-9a-f]{40}")
 _LOADER: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)

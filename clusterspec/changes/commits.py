@@ -13,8 +13,6 @@ from clusterspec.changes.manifests import Affected, KustomizeInputs
 from clusterspec.changes.model import SHORT_COMMIT_LENGTH, Difference
 from clusterspec.kube.gitops import commit_of
 
-__all__ = ["Blame", "blame_change", "blame_folder", "format_revert_command"]
-
 _CANDIDATES_SHOWN = 5
 _MAX_COMMITS = 300
 """Longer commit ranges are not searched."""

@@ -18,8 +18,6 @@ from clusterspec.health.pods.probes import LIVENESS_PROBE_FAILED, READINESS_PROB
 from clusterspec.health.scheduling.pending_pods import UNSCHEDULABLE
 from clusterspec.kube.quantities import parse_quantity
 
-__all__ = ["filter_relevant", "is_inert"]
-
 _FieldFilter = Callable[[Difference, FieldChange], bool]
 
 _IMAGE_FIELDS = re.compile(r"\.image$|imagePullPolicy")

@@ -22,6 +22,7 @@ def add(commands: parsing.Commands) -> None:
     choice.add_argument("--list", action="store_true", help="list the artifacts without building them")
     choice.add_argument("--only", metavar="NAME", help="build or download the programs of one artifact")
     choice.add_argument("--source", metavar="NAME", help="create the folder in which a Go artifact is built")
+    choice.add_argument("--system", action="store_true", help="build only the lab's Debian system")
     choice.add_argument(
         "--save", metavar="FILE", type=parsing.parse_path, help="write the cache to a file; print its hash"
     )
@@ -38,7 +39,7 @@ def _run_cache(args: argparse.Namespace) -> CommandResult:
     if args.sha256 is not None and not args.restore:
         raise Failure("--sha256 requires --restore")
     extras.require("lab")
-    from clusterspec.provisioning.lab.artifacts import build, build_display
+    from clusterspec.provisioning.lab.artifacts import build, build_display, system
 
     if args.list:
         rows = build.status()
@@ -53,6 +54,10 @@ def _run_cache(args: argparse.Namespace) -> CommandResult:
     if args.restore:
         names = build.restore(args.restore, args.sha256)
         return CommandResult(f"restored: {', '.join(names)}", {"restored": names})
+    if args.system:
+        with build_display.show_build_progress(system.NAME) as progress:
+            build.debian_system(progress)
+        return CommandResult()
     if args.source:
         folder = build.prepare_source_folder(args.source)
     elif args.only:

@@ -63,7 +63,6 @@ def _add_scenario_options(parser: parsing.Parser) -> None:
     run.add_suite(parser)
     parser.add_argument(
         "--profile",
-        "--tier",
         choices=PROFILES,
         default="conformance",
         help="the scenarios to run (default: conformance)",

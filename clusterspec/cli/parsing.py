@@ -8,14 +8,14 @@ import sys
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from itertools import pairwise
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NoReturn, TypeAlias
+from typing import TYPE_CHECKING, Any, NoReturn
 
 from clusterspec import durations, paths
 from clusterspec.cli.output import CommandHandler, CommandResult, Status, format_json
 from clusterspec.suites import INVENTORY, list_selectors
 
 if TYPE_CHECKING:
-    Commands: TypeAlias = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
+    type Commands = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
 else:
     Commands = Any
 

@@ -45,7 +45,7 @@ def add(commands: parsing.Commands) -> None:
         metavar="RUN",
         help="the run's id or folder (default: the newest run)",
     )
-    add_judge_options(judge_parser)
+    _add_judge_options(judge_parser)
     parser.default_command = judge_parser
 
     compare_parser = parsing.add_command(
@@ -89,12 +89,11 @@ def add(commands: parsing.Commands) -> None:
     _add_rbac_command(subcommands)
 
 
-def add_judge_options(parser: argparse.ArgumentParser) -> None:
+def _add_judge_options(parser: argparse.ArgumentParser) -> None:
     """Declare the options of ``judge``."""
     parser.add_argument(
         "--forget-pins", action="store_true", help="do not compare with the expected results (the pins file)"
     )
-    parser.add_argument("--forget-expected", dest="forget_pins", action="store_true", help=argparse.SUPPRESS)
     parser.add_argument(
         "--require-finished",
         action="store_true",

@@ -1,17 +1,14 @@
-"""Queries over saved runs, for ``clusterspec report`` and ``python -m reports``."""
+"""Queries over saved runs, for ``clusterspec report``."""
 
-import argparse
 import difflib
-from collections.abc import Callable, Mapping, Sequence
-from dataclasses import dataclass
+from collections.abc import Mapping, Sequence
 from pathlib import Path
 from typing import Any
 
 from clusterspec import changes as fingerprints
-from clusterspec import rbac as rights
 from clusterspec import text
 from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import archive, changes, findings, fleet, gitignore, history, store, terminal
+from clusterspec.reports import archive, changes, findings, fleet, gitignore, history, store
 from clusterspec.reports.model import RED, Incident
 from clusterspec.reports.past import PastRun
 
@@ -21,46 +18,6 @@ _MAX_SUGGESTIONS = 8
 
 class NoAnswer(Exception):
     """A query matches no run or scenario. The message suggests an alternative."""
-
-
-@dataclass(frozen=True, slots=True)
-class Command:
-    """A subcommand of ``python -m reports``.
-
-    Attributes:
-        arguments: Maps each argument name to its keyword arguments for argparse's `add_argument`.
-        answer: The handler, which returns the text to print.
-
-    """
-
-    help: str
-    arguments: Mapping[str, Mapping[str, object]]
-    answer: Callable[[argparse.Namespace], str]
-
-
-def run_command(arguments: Sequence[str], out: Path, incidents: Callable[[], Sequence[Incident]]) -> str:
-    """Run a command line that starts with a subcommand name, and return its output.
-
-    Raises ``NoAnswer``, ``store.UnreadableRun`` or OSError with a one-sentence message, or SystemExit as argparse
-    does.
-    """
-    parser = argparse.ArgumentParser(prog="python -m reports")
-    parser.set_defaults(incidents=incidents)
-    subparsers = parser.add_subparsers(required=True)
-    for name, command in COMMANDS.items():
-        subparser = subparsers.add_parser(name, help=command.help, description=command.help)
-        subparser.add_argument(
-            "--out", type=Path, default=out, metavar="FOLDER", help="the folder of the saved runs"
-        )
-        subparser.set_defaults(answer=command.answer)
-        for argument, options in command.arguments.items():
-            subparser.add_argument(argument, **options)  # type: ignore[arg-type]
-    args = parser.parse_args(arguments)
-    return args.answer(args)
-
-
-def _run_import(args: argparse.Namespace) -> str:
-    return import_runs(args.out, args.places)[0]
 
 
 def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list[str]]:
@@ -75,13 +32,6 @@ def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list
         f"{text.pluralize(len(new_ids), 'run')} imported into {out}{duplicates_note}.",
         new_ids,
         existing_ids,
-    )
-
-
-def _run_compare(args: argparse.Namespace) -> str:
-    earlier_run, later_run = select_runs(args.out, args.cluster, args.then, args.now)
-    return terminal.format_comparison(
-        earlier_run, later_run, _index_incidents(args), list_changed_objects(args.out, earlier_run, later_run)
     )
 
 
@@ -148,33 +98,12 @@ def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None)
     }
 
 
-def _run_fleet(args: argparse.Namespace) -> str:
-    return str(write_fleet(args.out, _index_incidents(args)))
-
-
 def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
     """Write the page of all clusters; return its path."""
     page = history.query_index(out, lambda index: fleet.render(out, index, incidents))
     gitignore.create_ignored_folder(out)
     store.write(out / fleet.PAGE, page, Redactor(), list)
     return out / fleet.PAGE
-
-
-def _run_rbac_command(args: argparse.Namespace) -> str:
-    run = store.load(store.find(args.run or args.out))
-    if args.save:
-        rights.save(run)
-        return str(rights.FOLDER)
-    return rights.render_manifest(
-        rights.get_profile_permissions(rights.collect_run_permissions(run), args.profile),
-        rights.locate_credential_secrets(run.settings),
-    )
-
-
-def _run_why_command(args: argparse.Namespace) -> str:
-    return terminal.explain_scenario(
-        *load_scenario_history(args.out, args.cluster, args.scenario), _index_incidents(args)
-    )
 
 
 def load_scenario_history(
@@ -193,10 +122,6 @@ def load_scenario_history(
         (run for run in runs_with_scenario if run.verdicts[scenario] in RED), runs_with_scenario[0]
     )
     return scenario, runs, history.load_results(out / "runs" / last_red_run.id)
-
-
-def _index_incidents(args: argparse.Namespace) -> dict[str, Incident]:
-    return {incident.slug: incident for incident in args.incidents()}
 
 
 def _list_target_runs(out: Path, cluster: str | None) -> list[PastRun]:
@@ -236,63 +161,3 @@ def _resolve_scenario(words: str, titles: Mapping[str, str]) -> str:
     reason = f"{text.pluralize(len(matches), 'scenario')} match" if matches else "No scenario matches"
     suggestion = f" Did you mean {text.join_with_and(candidates, _MAX_SUGGESTIONS)}?" if candidates else ""
     raise NoAnswer(f"{reason} “{words}”.{suggestion}")
-
-
-_CLUSTER_OPTION: Mapping[str, Mapping[str, object]] = {
-    "--cluster": {"metavar": "NAME", "help": "name of the cluster (default: the one tested last)"}
-}
-COMMANDS: Mapping[str, Command] = {
-    "compare": Command(
-        "Show what changed between two runs.",
-        {
-            "then": {
-                "nargs": "?",
-                "metavar": "A",
-                "help": "id or date of a run (default: the last green one)",
-            },
-            "now": {"nargs": "?", "metavar": "B", "help": "id or date of a later run (default: the newest)"},
-            **_CLUSTER_OPTION,
-        },
-        _run_compare,
-    ),
-    "fleet": Command(
-        "Write a page with one row for each cluster whose runs are in the folder.", {}, _run_fleet
-    ),
-    "import": Command(
-        "Import runs that were recorded elsewhere into the history.",
-        {
-            "places": {
-                "nargs": "+",
-                "type": Path,
-                "metavar": "FOLDER",
-                "help": "a run, or a folder that contains runs",
-            }
-        },
-        _run_import,
-    ),
-    "rights": Command(
-        "Print a least-privilege RBAC manifest for a profile, based on a saved run.",
-        {
-            "run": {
-                "nargs": "?",
-                "type": Path,
-                "metavar": "RUN",
-                "help": "a run's folder (default: the newest run)",
-            },
-            "--profile": {"choices": rights.PROFILES, "default": rights.PROFILES[0]},
-            "--save": {
-                "action": "store_true",
-                "help": "write the permissions that the run needed to deploy/rbac",
-            },
-        },
-        _run_rbac_command,
-    ),
-    "why": Command(
-        "Show why a scenario is red: its history, its causes, and the command that reproduces it.",
-        {
-            "scenario": {"metavar": "SCENARIO", "help": "the scenario's id, or words from its name"},
-            **_CLUSTER_OPTION,
-        },
-        _run_why_command,
-    ),
-}

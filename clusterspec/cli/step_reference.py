@@ -56,7 +56,7 @@ def group_declarations() -> dict[str, list[Declaration]]:
     parsers = sorted(LIBRARY, key=lambda parser: LIBRARY[parser].__module__)
     return {
         area: declarations
-        for area in get_args(Area)
+        for area in get_args(Area.__value__)
         if (declarations := [parser.declaration for parser in parsers if parser.declaration.area == area])
     }
 

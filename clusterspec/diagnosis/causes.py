@@ -26,6 +26,7 @@ from clusterspec.diagnosis.scenario import Name
 from clusterspec.diagnosis.snapshot import Unavailable, value_or
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import parse_json
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.reports import model
 from clusterspec.reports.model import Scenario
@@ -79,15 +80,6 @@ def link_issues_to_scenarios(relation: Mapping[str, Iterable[str]]) -> Mapping[s
         slug: replace(issue, about=tuple(dict.fromkeys((*issue.about, *relation.get(slug, ())))))
         for slug, issue in discover().items()
     }
-
-
-def list_possible_causes(scenario: Name, proven: Iterable[str]) -> tuple[str, ...]:
-    """Return the slugs of possible causes for an undiagnosed failure.
-
-    These are the causes shown by fault injection (`proven`), and the known issues that list the scenario's ID.
-    """
-    listed_slugs = (slug for slug, issue in discover().items() if issue.names(scenario))
-    return tuple(dict.fromkeys((*proven, *listed_slugs)))
 
 
 def has_specific_match(evidence: Evidence, relation: Mapping[str, Iterable[str]]) -> bool:
@@ -269,16 +261,24 @@ def _collect_step_facts(steps: Iterable[Any]) -> tuple[facts.JSON, ...]:
 
 def read_snapshots(scenario: Scenario, read: AttachmentTextReader) -> Mapping[type, object]:
     """Return the snapshots in a scenario's attachments, by type; those that cannot be decoded are left out."""
+    snapshots = map(_decode_snapshot, _read_snapshot_texts(scenario, read))
+    return {type(snapshot): snapshot for snapshot in snapshots if snapshot is not None}
+
+
+def has_outdated_facts(scenario: Scenario, read: AttachmentTextReader) -> bool:
+    """Whether another release has recorded a fact or a snapshot that this one cannot decode."""
+    snapshots = map(parse_json, _read_snapshot_texts(scenario, read))
+    return facts.has_outdated_types([*build_evidence(scenario, {}).observed, *snapshots])
+
+
+def _read_snapshot_texts(scenario: Scenario, read: AttachmentTextReader) -> list[str]:
     attachments = [
         *(attachment for step in scenario.steps for attachment in step.attachments),
         *scenario.attachments,
     ]
-    snapshots = (
-        _decode_snapshot(read(attachment))
-        for attachment in attachments
-        if attachment.name.endswith(FACTS_ATTACHMENT_SUFFIX)
-    )
-    return {type(snapshot): snapshot for snapshot in snapshots if snapshot is not None}
+    return [
+        read(attachment) for attachment in attachments if attachment.name.endswith(FACTS_ATTACHMENT_SUFFIX)
+    ]
 
 
 @lru_cache(maxsize=64)

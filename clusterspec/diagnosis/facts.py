@@ -1,16 +1,15 @@
 """Encodes probe results as JSON for the run record, and decodes them back to their original types.
 
-A dataclass, named tuple or enum becomes ``{"type": "probes.storage.StorageClass", "fields": {...}}``. Other values
-become plain JSON. Fields with ``repr=False`` may hold secrets, so their values are not stored. For a bytes value,
-only the length and SHA-256 digest are stored, and decoding returns the digest. A `Finding` is stored in its
-serializable form, `Cause`.
+A dataclass, named tuple or enum becomes ``{"type": "StorageClass", "fields": {...}}``; `fact_types` finds the class
+again. Other values become plain JSON. Fields with ``repr=False`` may hold secrets, so their values are not stored. For
+a bytes value, only the length and SHA-256 digest are stored, and decoding returns the digest. A `Finding` is stored in
+its serializable form, `Cause`.
 
 A value whose type has changed or no longer exists decodes to None, so that old records always load.
 """
 
 import dataclasses
 import hashlib
-import importlib
 import json
 from collections.abc import Iterator, Mapping
 from collections.abc import Set as AbstractSet
@@ -23,7 +22,7 @@ from typing import Any, cast
 
 from pydantic import PydanticUserError, TypeAdapter, ValidationError
 
-from clusterspec.compat import table as former
+from clusterspec.diagnosis import fact_types
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.probes.outcomes import CannotObserve
@@ -33,13 +32,7 @@ from clusterspec.reports.model import Cause
 
 JSON = Any
 """Dicts with string keys, lists, strings, numbers, booleans, None."""
-_ALLOWED_PACKAGES = ("probes", "inventory", "diagnosis", "health", "findings", "kube", "tracing")
-_FINDING_TYPE_NAME = "probes.findings.Finding"
-_LEGACY_FINDING_TYPE_NAME = "health.model.Defect"
-"""The type name under which earlier releases recorded analyzer findings."""
 _TYPE, _FIELDS = "type", "fields"
-_STORED_CLASS_NAMES = {"Observations": "Look", "Unavailable": "Unseen"}
-"""Maps class names in this package to the names used in run records, which remain available as aliases."""
 _MAX_DEPTH = 24
 """Values that are nested more deeply are encoded as text."""
 _TYPES_ENCODED_AS_TEXT = (date, IPv4Address, IPv6Address, IPv4Network, IPv6Network, PurePath)
@@ -58,7 +51,7 @@ def encode(value: object, depth: int = 0) -> JSON:  # noqa: C901, PLR0911 - one 
         case str():
             return str(value)  # xdist cannot serialize str subclasses such as `Ref`
         case Finding():
-            return {_TYPE: _FINDING_TYPE_NAME, _FIELDS: codec.to_json(finding_to_cause(value))}
+            return _tag_with_type(Finding, codec.to_json(finding_to_cause(value)))
         case bytes():
             digest = hashlib.sha256(value).hexdigest()
             return {_TYPE: "bytes", _FIELDS: {"length": len(value), "sha256": digest}}
@@ -102,20 +95,14 @@ def _encode_container(value: object, depth: int) -> JSON:
 
 
 def _tag_with_type(kind: type, fields: Mapping[str, JSON]) -> JSON:
-    module, name = former.stored(kind.__module__), kind.__qualname__
-    if module.startswith("diagnosis."):
-        name = _STORED_CLASS_NAMES.get(name, name)
-    return {_TYPE: f"{module}.{name}", _FIELDS: fields}
+    return {_TYPE: fact_types.get_stored_name(kind), _FIELDS: fields}
 
 
 def _encode_fields(value: Any, depth: int) -> Iterator[tuple[str, JSON]]:
     for field in dataclasses.fields(value):
-        has_default = not (
-            field.default is dataclasses.MISSING and field.default_factory is dataclasses.MISSING
-        )
         if field.repr:
             yield field.name, encode(getattr(value, field.name), depth)
-        elif not has_default:
+        elif fact_types.is_required(field):
             yield field.name, "" if isinstance(getattr(value, field.name), str) else {}
 
 
@@ -151,7 +138,7 @@ def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: P
         return dict(fields.get("items", ()))
     if name == "bytes":
         return str(fields.get("sha256", "")).encode()
-    kind = _resolve_type(name)
+    kind = fact_types.find_class(name, frozenset(fields))
     if kind is None:
         return None
     try:
@@ -160,8 +147,7 @@ def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: P
         if issubclass(kind, CannotObserve):
             return kind(*(fields[field_name] for field_name in _CANNOT_OBSERVE_FIELDS))
         if issubclass(kind, Finding):
-            cause_fields = _convert_legacy_defect(fields) if name == _LEGACY_FINDING_TYPE_NAME else fields
-            return cause_to_finding(_get_adapter(Cause).validate_python(cause_fields))
+            return cause_to_finding(_get_adapter(Cause).validate_python(fields))
         if issubclass(kind, Ref | Evidence):
             return cast("Any", kind)(**fields)
         return _get_adapter(cast("Any", kind)).validate_python(fields)
@@ -169,51 +155,43 @@ def _build_value(name: str, fields: dict[str, Any]) -> object | None:  # noqa: P
         return None
 
 
-def _convert_legacy_defect(fields: Mapping[str, Any]) -> dict[str, Any]:
-    rule = getattr(fields.get("rule"), "reason", "")
-    return {**fields, "rule": rule, "warning": fields.get("level") == "warning"}
-
-
 @cache
 def _get_adapter(kind: type) -> TypeAdapter[Any]:
     return TypeAdapter(kind)
 
 
-@cache
-def _resolve_type(name: str) -> type | None:
-    """Return the class with this recorded name. A record can only import classes from the allowed packages."""
-    if name in {_FINDING_TYPE_NAME, _LEGACY_FINDING_TYPE_NAME}:
-        return Finding
-    module, _, kind = name.rpartition(".")
-    if module.partition(".")[0] not in _ALLOWED_PACKAGES:
-        return None
-    try:
-        resolved_type = getattr(importlib.import_module(former.current(module)), kind, None)
-    except ImportError:
-        return None
-    if not isinstance(resolved_type, type):
-        return None
-    is_supported = dataclasses.is_dataclass(resolved_type) or issubclass(
-        resolved_type, Enum | tuple | CannotObserve
-    )
-    return cast("type", resolved_type) if is_supported else None
+def _iter_typed(document: JSON) -> Iterator[Mapping[str, JSON]]:
+    if isinstance(document, list):
+        for element in cast("list[JSON]", document):
+            yield from _iter_typed(element)
+    elif isinstance(document, Mapping):
+        mapping = cast("Mapping[str, JSON]", document)
+        if _is_typed(mapping) and isinstance(mapping[_FIELDS], Mapping):
+            yield mapping
+        for child in mapping.values():
+            yield from _iter_typed(child)
+
+
+def _find_class(typed: Mapping[str, JSON]) -> type | None:
+    return fact_types.find_class(str(typed[_TYPE]), frozenset(typed[_FIELDS]))
+
+
+def list_types(document: JSON) -> set[type]:
+    """Return the class of every value in a document, at any depth."""
+    return {kind for typed in _iter_typed(document) if (kind := _find_class(typed))}
 
 
 def find_instances[T](document: JSON, kind: type[T]) -> Iterator[T]:
     """Yield every value of a type or its subclasses in a document, at any depth."""
-    if isinstance(document, list):
-        for element in cast("list[JSON]", document):
-            yield from find_instances(element, kind)
-    elif isinstance(document, Mapping):
-        mapping = cast("Mapping[str, JSON]", document)
-        if _is_typed(mapping) and _is_subtype(str(mapping[_TYPE]), kind):
-            decoded = decode(mapping)
-            if isinstance(decoded, kind):
-                yield decoded
-        for child in mapping.values():
-            yield from find_instances(child, kind)
+    for typed in _iter_typed(document):
+        if issubclass(_find_class(typed) or object, kind) and isinstance(decoded := decode(typed), kind):
+            yield decoded
 
 
-def _is_subtype(name: str, kind: type) -> bool:
-    resolved_type = _resolve_type(name)
-    return resolved_type is not None and issubclass(resolved_type, kind)
+def has_outdated_types(document: JSON) -> bool:
+    """Whether another release has recorded a value that this one cannot decode."""
+    return any(
+        fact_types.upgrade_name(str(typed[_TYPE])) not in {fact_types.OTHER, "bytes", "dict"}
+        and decode(typed) is None
+        for typed in _iter_typed(document)
+    )

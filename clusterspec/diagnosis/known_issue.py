@@ -296,6 +296,3 @@ def _rank_pattern(pattern: str) -> int:
     if selector.endswith("*"):
         return BREADTH_CATEGORY
     return _BREADTH_FEATURE if "/" in selector else _BREADTH_SCENARIO
-
-
-KnownIssues = tuple[KnownIssue, ...]

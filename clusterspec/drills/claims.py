@@ -166,14 +166,6 @@ def require_free_space(
         raise _build_no_space_error(class_name, needed_bytes, usable, note)
 
 
-def require_room_beside(
-    shell: Shell, folder: str, class_name: str, size_bytes: int, needed_bytes: int
-) -> None:
-    """Require free space for an additional volume, unless the volume at this path is dedicated."""
-    if not is_dedicated(shell, folder, compute_pvc_size(size_bytes)):
-        require_free_space(shell, folder, class_name, needed_bytes)
-
-
 def _build_no_space_error(
     class_name: str, needed_bytes: float, usable_bytes: float, note: str = ""
 ) -> Exception:

@@ -1,8 +1,7 @@
 """Inject and revert faults. Each fault is journaled first, so that a later run can revert it after a crash.
 
 `inject_fault` saves the original state, writes the journal entry, injects the fault and waits for its symptom. After
-the block, it reverts the fault, waits until the symptom has gone, and removes the entry. Fault kinds are called through
-`method`, because a kind that was written for an earlier release may use other method names.
+the block, it reverts the fault, waits until the symptom has gone, and removes the entry.
 """
 
 import contextlib
@@ -11,7 +10,6 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from clusterspec.compat.keywords import method
 from clusterspec.faults import journal as journals
 from clusterspec.faults import old_journals, target_access
 from clusterspec.faults.catalogue import discover
@@ -83,7 +81,7 @@ def inject_fault(
             raise CannotInject(f"{fault.slug} is already injected: see {error.filename2}") from error
         try:
             _retry_step(
-                lambda: method(fault.kind, "inject", "break_")(target, memo),
+                lambda: fault.kind.inject(target, memo),
                 f"{fault.slug} was only partially injected",
                 again,
             )
@@ -142,9 +140,9 @@ def revert(fault: Fault, target: Target, memo: SavedState, *, progress: Progress
         nonlocal has_reverted
         try:
             if not has_reverted:
-                method(fault.kind, "revert", "mend")(target, memo)
+                fault.kind.revert(target, memo)
                 has_reverted = True
-            return method(fault.kind, "reverted", "mended")(target, memo)
+            return fault.kind.reverted(target, memo)
         except OSError as error:
             raise CannotObserve(f"the rollback of {fault.slug}", "this machine", str(error)) from error
 

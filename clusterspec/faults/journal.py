@@ -20,8 +20,6 @@ from clusterspec.faults.fault import SavedState
 from clusterspec.inventory.problem import reject_unreadable_files
 from clusterspec.state.formats import Format
 
-__all__ = ["FORMAT", "Entry", "lock_abandoned_entries", "write_entry"]
-
 FORMAT = Format("fault journal entry")
 _SLUG = re.compile(r"[a-z0-9_]+")
 

@@ -19,7 +19,6 @@ from clusterspec.jsonobjects import get_mapping
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.gitops import flux, ownership
-from clusterspec.probes.nameservers import serials
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.network.tcp import Connected
@@ -243,17 +242,6 @@ def detect_missing_proxy_exemption() -> Gate[Target]:
     return _make_gate(
         "the PowerDNS pod lacks the proxy exemption annotation",
         lambda target: not dns.find_powerdns_pod(context.build_context(target)).kept_from_proxies,
-    )
-
-
-def detect_dns_server_down(which: str) -> Gate[Target]:
-    """Detect that a DNS server does not answer SOA queries.
-
-    `which` is the name of the query, as for `diagnosis.chapters.dns.query_soa`.
-    """
-    return _make_gate(
-        f"the {which} does not respond to DNS queries",
-        lambda target: serials.extract_soa(dns.query_soa(context.build_context(target), which)) is None,
     )
 
 

@@ -107,6 +107,11 @@ class Finding:
     change: str = field(default="", compare=False)
     slug: str = field(default="", compare=False)
 
+    def __post_init__(self) -> None:
+        # A user's step may name the object as kubectl does: "Deployment wiki/wiki".
+        if type(self.object) is str:
+            object.__setattr__(self, "object", Ref.read(self.object))
+
     @classmethod
     def of(
         cls,

@@ -8,7 +8,6 @@ from pathlib import Path
 
 from clusterspec import userfiles
 from clusterspec.inventory import checks, expectations, spellings
-from clusterspec.inventory.cluster import Accepted
 from clusterspec.inventory.errors import InventoryError, InventoryErrors
 from clusterspec.inventory.grammar import get_table_keys
 from clusterspec.inventory.kinds import Origin
@@ -102,11 +101,6 @@ def _build_errors(mistakes: list[Mistake], document: dict[str, object], path: Pa
     return InventoryErrors(
         InventoryError(str(path), *spellings.restore_section_name(mistake, document)) for mistake in mistakes
     )
-
-
-def load_accepted(path: Path) -> tuple[Accepted, ...]:
-    """Return the tables ``[[accepted]]`` of a file. Raises InventoryErrors."""
-    return load_for_check(path).accepted
 
 
 def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inventory:

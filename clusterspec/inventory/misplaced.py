@@ -21,8 +21,6 @@ from clusterspec.inventory.grammar import (
 from clusterspec.inventory.model import Inventory
 from clusterspec.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
 
-__all__ = ["suggest_other_table", "suggest_similar_key"]
-
 _MAX_KEY_LENGTH = 100
 _VERY_SIMILAR = 0.8
 _MAX_SUGGESTIONS = 3

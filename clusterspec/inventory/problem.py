@@ -6,8 +6,6 @@ from collections.abc import Generator
 from clusterspec._errors import UserError
 from clusterspec.state.formats import Newer, Unreadable
 
-__all__ = ["Refusal", "UserError", "reject_unreadable_files"]
-
 
 class Refusal(UserError):
     """A deliberate refusal to act: missing consent, the wrong cluster, or another run in progress."""

@@ -1,4 +1,4 @@
-"""The implementation shared by ``clusterspec nightly`` and ``python -m nightly``."""
+"""Starts a nightly run or one of its shards, for ``clusterspec nightly``."""
 
 # ruff: noqa: T201 - a command prints
 

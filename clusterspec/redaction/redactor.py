@@ -24,8 +24,6 @@ from clusterspec import text as words
 from clusterspec.redaction import _fields, _forms, _index, _readings, _remainders, encodings, packed, shapes
 from clusterspec.redaction.needles import MultiStringMatcher
 
-__all__ = ["MIN_DISTINCTIVE_LENGTH", "WITHHELD", "Redactor", "SecretFound"]
-
 WITHHELD = "[withheld: this text could not be checked for secrets]"
 MIN_DISTINCTIVE_LENGTH = _forms.MIN_STRONG_LENGTH
 """Minimum length at which a known secret is unlikely to match an ordinary word by accident."""

@@ -2,7 +2,7 @@
 
 Entries have no line numbers, so they survive unrelated edits. They do contain the object name and a hash of the message
 (``Violation.found``, ``Undetermined.why`` or ``UnreadFile.why``). Object names must not change, and a reworded message
-needs an entry in ``compat/baseline_wording.toml``, or users' baselines stop matching.
+needs an entry in ``reports/baseline_wording.toml``, or users' baselines stop matching.
 """
 
 import hashlib
@@ -13,7 +13,7 @@ from collections.abc import Iterable
 from pathlib import Path
 from typing import NamedTuple
 
-from clusterspec.compat.baseline_wording import restore_released_wording
+from clusterspec.reports.baseline_wording import restore_released_wording
 from clusterspec.repository import stored
 from clusterspec.repository.decision import Undetermined, Violation
 from clusterspec.repository.reading import paths

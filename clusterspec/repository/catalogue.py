@@ -6,8 +6,6 @@ from functools import cache
 
 from clusterspec import paths
 
-__all__ = ["CHANGE_RULES", "FEATURES", "describe_rule", "read_not_covered_note", "read_rule_descriptions"]
-
 STAGING_LABEL = "staged"
 FEATURES = paths.FEATURES / "decisions/repository"
 _RULE_SCENARIO = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no violation of (\S+)")

@@ -6,8 +6,6 @@ from dataclasses import dataclass
 
 from clusterspec.repository.reading.flux import Cluster, FluxKustomization
 
-__all__ = ["Graph", "Key", "Node", "build_graph"]
-
 Key = tuple[str, str]
 
 

@@ -8,12 +8,7 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
 
-from clusterspec.jsonobjects import filter_mappings, walk_values
-
-__all__ = [
-    "KINDS", "Document", "Expression", "FileLocation", "Map", "RenderedObject", "Seq", "UnreadFile", "find_line",
-    "get", "iter_mappings", "walk_values",
-]  # fmt: skip
+from clusterspec.jsonobjects import filter_mappings
 
 
 @dataclass(frozen=True, slots=True, order=True)

@@ -24,7 +24,7 @@ from typing import Any
 
 from clusterspec.repository import stored
 from clusterspec.repository.baseline import Entry
-from clusterspec.repository.values import FileLocation, UnreadFile
+from clusterspec.repository.values import FileLocation
 from clusterspec.state.formats import Format
 
 WAIVERS_FILE_NAME = "clusterspec-waivers.toml"
@@ -82,10 +82,6 @@ class Waivers:
         """Return the waiver that covers a rule's violation by the named object, if any."""
         matching = (waiver for waiver in self.waivers if waiver.rule == rule)
         return next((waiver for waiver in matching if fnmatch.fnmatchcase(name, waiver.object)), None)
-
-    def of_unread(self, unread: UnreadFile) -> Waiver | None:
-        """Return the waiver that covers an unreadable file, if any."""
-        return self.of_finding(UNREAD_RULE, unread.object)
 
     def problems(
         self, used: Iterable[Waiver], known: Iterable[str], today: date

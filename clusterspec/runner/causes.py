@@ -7,7 +7,7 @@ from collections.abc import Mapping
 from dataclasses import replace
 from pathlib import Path
 
-from clusterspec.diagnosis.causes import RootCauseMatcher, discover
+from clusterspec.diagnosis.causes import RootCauseMatcher, discover, has_outdated_facts
 from clusterspec.faults.catalogue import map_causes_to_scenarios
 from clusterspec.findings.slugs import RULE_NAMES
 from clusterspec.reports import attachments
@@ -27,13 +27,19 @@ def reanalyze_causes(run: Run, folder: Path) -> Run:
 
     matcher = RootCauseMatcher(map_causes_to_scenarios(), read)
     failed = [scenario for scenario in run.scenarios if scenario.verdict.red]
+    # With only a part of its facts, the analysis of a run would be worse than the one that it has stored.
+    is_outdated = any(has_outdated_facts(scenario, read) for scenario in failed)
     reanalysed: dict[str, Scenario] = {}
     for scenario in sorted(failed, key=lambda scenario: (scenario.started, scenario.id)):
         # Analyse every failed scenario, because later scenarios reuse its snapshots.
         reanalysed[scenario.id] = assign_causes(scenario, matcher, run.settings)
         # Keep the stored causes if they came from tracing the live cluster or were filtered by the run's --disable
         # and [[accepted]] settings. Neither can be repeated from a saved run.
-        if scenario.accepted or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis):
+        if (
+            is_outdated
+            or scenario.accepted
+            or any(cause.accepted or not cause.blamed for cause in scenario.diagnosis)
+        ):
             causes = tuple(_add_rule(_with_safe_advice(cause, run.settings)) for cause in scenario.diagnosis)
             reanalysed[scenario.id] = replace(scenario, diagnosis=causes)
     scenarios = tuple(reanalysed.get(scenario.id, scenario) for scenario in run.scenarios)

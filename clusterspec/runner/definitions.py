@@ -23,8 +23,6 @@ from pytest_bdd.utils import get_required_args
 from clusterspec.runner.step_analysis import can_fail
 from clusterspec.steps.vocabulary.library.declaration import AFTERWARDS, LibraryParser
 
-__all__ = ["StepDefinition", "StepDefinitions", "is_defined"]
-
 _RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
 
 

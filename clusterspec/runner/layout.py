@@ -25,20 +25,6 @@ from pytest_bdd.scenario import get_python_name_generator
 from clusterspec import paths, suites
 from clusterspec.suites import Suite
 
-__all__ = [
-    "SUITES",
-    "Feature",
-    "find_suite",
-    "get_default_inventory",
-    "get_suites",
-    "pytest_collect_file",
-    "pytest_collectstart",
-    "pytest_configure",
-    "pytest_ignore_collect",
-    "pytest_pycollect_makemodule",
-    "root_of",
-]
-
 SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _ACTIVE_SUITES = pytest.StashKey[tuple[Suite, ...]]()
 _SETTINGS = {"strict_markers": True, "truncation_limit_lines": 0, "truncation_limit_chars": 0}

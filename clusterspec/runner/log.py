@@ -20,8 +20,7 @@ from clusterspec.diagnosis import facts
 from clusterspec.findings.blame import get_attached_finding
 from clusterspec.findings.finding import Finding, Found
 from clusterspec.health.settings.acceptance import ACCEPTED_LABEL, Sorted
-from clusterspec.jsonobjects import mapping_or_empty
-from clusterspec.probes.outcomes import CannotObserve, CleanupFailed
+from clusterspec.probes.outcomes import CannotObserve, CleanupFailed, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, NeverObserved
 from clusterspec.reports._observed import introduce_value
 from clusterspec.reports.causes import finding_to_cause
@@ -320,7 +319,7 @@ def _summarize_step(step: Step) -> str:
     if not _is_failed_wait(step):
         return text.first_line(step.error)
     observed = text.first_line(step.observed)
-    is_network_failure = str(mapping_or_empty(step.fact).get("type")).startswith("probes.outcomes.")
+    is_network_failure = isinstance(facts.decode(step.fact), NetworkFailure | CannotObserve)
     if step.verdict is Verdict.FAIL and not is_network_failure:
         observed = introduce_value(observed)
     return f"{observed}; {text.first_line(step.error)}"

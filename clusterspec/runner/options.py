@@ -18,7 +18,6 @@ from typing import Any
 import pytest
 
 from clusterspec import paths, plugin, suites
-from clusterspec.compat import table as former
 from clusterspec.health.snapshots.secret_detail import SecretDetail
 from clusterspec.inventory import Inventory, InventoryErrors, load
 from clusterspec.inventory.problem import UserError
@@ -300,8 +299,7 @@ def _reject_unsafe_options(config: pytest.Config) -> None:
         raise pytest.UsageError(
             "--assert=plain removes the observed values from failure messages: omit this option"
         )
-    required_plugins = [alias for name in plugin.CORE_PLUGINS for alias in (name, former.stored(name))]
-    if blocked := [name for name in required_plugins if config.pluginmanager.is_blocked(name)]:
+    if blocked := [name for name in plugin.CORE_PLUGINS if config.pluginmanager.is_blocked(name)]:
         raise pytest.UsageError(
             f"clusterspec requires the plugin {', '.join(blocked)}: leave out -p no:{blocked[0]}"
         )

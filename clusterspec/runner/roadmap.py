@@ -8,8 +8,8 @@ from functools import cache
 import pytest
 
 from clusterspec import suites
-from clusterspec.compat.scenarios import successors
 from clusterspec.diagnosis.scenario import Name
+from clusterspec.former_scenarios import successors
 from clusterspec.inventory import roadmap
 from clusterspec.reports.model import Roadmap, RoadmapLine, Roles
 from clusterspec.reports.run_evaluation import is_planned

@@ -26,7 +26,8 @@ from clusterspec.diagnosis.known_issue import OBJECT_PLACEHOLDER, fill_template,
 from clusterspec.diagnosis.request_rules import ERROR_ANSWER
 from clusterspec.findings.finding import Finding
 from clusterspec.health.operators.rules import SUSPENDED
-from clusterspec.health.references.missing import KEY_NOT_FOUND, matches_hostname
+from clusterspec.health.references.missing import KEY_NOT_FOUND
+from clusterspec.kube.routes import matches_hostname
 from clusterspec.probes.deadlines import HOST_OVERLOADED
 from clusterspec.reports.causes import cause_to_finding, finding_to_cause, format_headline
 from clusterspec.reports.model import Cause, Scenario

@@ -16,11 +16,15 @@ from clusterspec.findings.finding import Finding
 from clusterspec.health import Ref, Snapshot
 from clusterspec.health.analysis import collect_findings
 from clusterspec.health.ingress.hosts import ROUTE_KINDS, list_route_paths
+from clusterspec.probes import browser, oidc, outcomes, web
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.describe import describe
+from clusterspec.probes.nameservers import dns
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.oidc.signin import Denied
 from clusterspec.probes.outcomes import NetworkFailure, TlsFailed, Untrusted
+from clusterspec.probes.pki import tls
+from clusterspec.probes.web import ingresses
 from clusterspec.probes.web.http import Response
 from clusterspec.reports.model import Observation, Scenario, Step
 
@@ -38,12 +42,12 @@ _NAMESPACED_OBJECT = re.compile(
 )
 _CLUSTER_OBJECT = re.compile(r'\b([A-Z]\w+) "?([a-z0-9](?:[\w.:-]*\w)?)(?![\w/-])')  # Node worker-1
 _EXPECTS_A_REFUSAL = re.compile(r"refus|reject|denie|\bno session", re.IGNORECASE)  # An outsider is refused
-_REQUEST_TYPE_PATTERNS: Mapping[RequestKind, re.Pattern[str]] = {
-    "certificate": re.compile(r'"probes\.tls\.|\bcertificate of\b'),
-    "name": re.compile(r'"probes\.dns\.|\bresolves?\b'),
-    "page": re.compile(r'"probes\.(outcomes|http|sessions|exposure|web\.|oidc\.|browser\.)|https?://'),
+_REQUEST_SIGNS: Mapping[RequestKind, tuple[tuple[str, ...], re.Pattern[str]]] = {
+    "certificate": ((tls.__name__,), re.compile(r"\bcertificate of\b")),
+    "name": ((dns.__name__,), re.compile(r"\bresolves?\b")),
+    "page": ((outcomes.__name__, web.__name__, oidc.__name__, browser.__name__), re.compile(r"https?://")),
 }
-"""Patterns for a step's stored fact types ("probes.dns.Answer") or its text ("the name resolves")."""
+"""For each type of request: the probes whose values a step records, and a pattern for its text."""
 _KINDS = {
     "ApiService": "APIService",
     "Budget": "PodDisruptionBudget",
@@ -125,13 +129,14 @@ class Failure:
     def asked(self) -> RequestKind | None:
         """The step's request type: "page" (HTTP), "certificate" (TLS) or "name" (DNS); None if it sent none."""
         text = f"{json.dumps(self.facts)} {self.step.text} {self.step.expected}"
-        if self.signs_in or '"probes.http.' in text:
+        # An Ingress object is not the result of a request.
+        probes = {kind.__module__ for kind in facts.list_types(self.facts)} - {ingresses.__name__}
+        if self.signs_in or Response.__module__ in probes:
             return "page"
-        request_types: list[RequestKind] = [
-            request_type for request_type, pattern in _REQUEST_TYPE_PATTERNS.items() if pattern.search(text)
-        ]
-        if request_types:
-            return request_types[0]
+        for request_type, (modules, pattern) in _REQUEST_SIGNS.items():
+            is_recorded = any(f"{probe}.".startswith(f"{module}.") for probe in probes for module in modules)
+            if is_recorded or pattern.search(text):
+                return request_type
         return "page" if self.journey_hosts and not self._names_subject_object else None
 
     @property

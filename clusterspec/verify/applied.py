@@ -14,8 +14,6 @@ from clusterspec.verify.consumers import Delivery
 from clusterspec.verify.flux_releases import is_running
 from clusterspec.verify.watch import ClusterObservation
 
-__all__ = ["Outcome", "classify_deliveries"]
-
 
 @dataclass(frozen=True, slots=True)
 class Outcome:

@@ -6,19 +6,8 @@ from dataclasses import replace
 from clusterspec.findings.ref import Ref
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.verify import argo_delivery, flux_delivery, flux_sources
-from clusterspec.verify.argo_delivery import iter_applications
 from clusterspec.verify.change import UNKNOWN_CHANGE, Change
-from clusterspec.verify.consumers import CommitPredicate, Delivery, Source, abbreviate_sha
-
-__all__ = [
-    "CommitPredicate",
-    "Delivery",
-    "Source",
-    "abbreviate_sha",
-    "iter_applications",
-    "list_sources",
-    "list_sync_states",
-]
+from clusterspec.verify.consumers import CommitPredicate, Delivery, Source
 
 
 def list_sources(snapshot: Snapshot) -> list[Source]:

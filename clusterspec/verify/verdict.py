@@ -23,9 +23,9 @@ from clusterspec.reports.run_evaluation import evaluate_scenario
 from clusterspec.verify import _relevance, _resolution, applied, observed
 from clusterspec.verify.attribution import Attribution
 from clusterspec.verify.comparison import Age, Comparison
+from clusterspec.verify.consumers import abbreviate_sha
 from clusterspec.verify.coverage import Coverage
 from clusterspec.verify.coverage_analysis import measure_coverage
-from clusterspec.verify.delivery import abbreviate_sha
 from clusterspec.verify.earlier import CONCLUSIVE_VERDICTS, has_checked_host
 from clusterspec.verify.revision import GitHistory, TargetCommit
 from clusterspec.verify.watch import ClusterObservation

@@ -43,6 +43,7 @@ from clusterspec.reports.model import Cause, Scenario
 from clusterspec.verify import _outputs, _progress, delivery, flux_releases, rollouts
 from clusterspec.verify.change import UNKNOWN_CHANGE, Change
 from clusterspec.verify.comparison import Comparison
+from clusterspec.verify.consumers import abbreviate_sha
 from clusterspec.verify.delivery import Delivery
 from clusterspec.verify.revision import GitHistory, TargetCommit
 
@@ -243,7 +244,7 @@ class SettleWatcher:
             if candidate.commits and target.history.resolve_commit(candidate.commits[0])
         ]
         return {
-            source.name: f"it is at {source.revision}, and has not fetched {delivery.abbreviate_sha(target.commit)} yet"
+            source.name: f"it is at {source.revision}, and has not fetched {abbreviate_sha(target.commit)} yet"
             for source in known_sources or sources
             if not source.is_suspended
         }

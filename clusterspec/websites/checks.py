@@ -13,17 +13,6 @@ from clusterspec.websites.outcome import HostNotChecked, HostResult, Outcome
 from clusterspec.websites.survey import WebsiteSurvey
 from clusterspec.websites.visitor import WebsiteClient
 
-__all__ = [
-    "REQUIREMENTS",
-    "WebsiteClient",
-    "WebsiteRequirement",
-    "WebsiteSurvey",
-    "check_all_requirements",
-    "check_requirement",
-    "explain_unsupported",
-    "list_internet_gaps",
-    "list_website_findings",
-]
 _ANY_HOST = "published host"
 
 

@@ -7,10 +7,7 @@ from urllib.parse import urlsplit
 
 from clusterspec.provisioning.identity.authentik import Authentik
 from clusterspec.provisioning.identity.common import (
-    REQUEST_TIMEOUT_SECONDS,
     Person,
-    Server,
-    build_connection_error,
 )
 from clusterspec.provisioning.identity.keycloak import Keycloak
 from clusterspec.provisioning.secret import Secret
@@ -21,17 +18,6 @@ if TYPE_CHECKING:
 
     from clusterspec.inventory import Identity, Inventory
     from clusterspec.probes.vantage import Vantage
-
-__all__ = [
-    "REQUEST_TIMEOUT_SECONDS",
-    "Administration",
-    "Person",
-    "Server",
-    "build_connection_error",
-    "get_public_origin",
-    "make_admin_client",
-    "realm_of",
-]
 
 
 class Administration(Protocol):

@@ -7,9 +7,7 @@ from pathlib import Path
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab import host_check
 from clusterspec.provisioning.lab.artifacts import cache
-from clusterspec.provisioning.lab.host_check import DISK_TO_RUN, Obstacle
-
-__all__ = ["DISK_TO_RUN", "PATH", "TOOLS", "check"]
+from clusterspec.provisioning.lab.host_check import Obstacle
 
 TOOLS = {
     "bash": "bash",

@@ -123,7 +123,7 @@ class ClusterGuard:
         if rebuild is None:
             return [()]
         sentinels = (
-            words for sentinel in rebuild.sentinels.values() for words in (sentinel.plant, sentinel.read)
+            words for commands in rebuild.sentinels.values() for words in (commands.plant, commands.read)
         )
         return [rebuild.procedure, rebuild.destroy or (), *rebuild.residue.values(), *sentinels]
 

@@ -31,10 +31,10 @@ def list_untested_kinds(rebuild: Rebuild) -> list[SentinelName]:
 def write_test_data(rebuild: Rebuild, variables: Variables = None) -> dict[str, str]:
     """Plant every sentinel, and return their texts. Raises UserError if a command fails, or the text cannot be read."""
     planted: dict[str, str] = {}
-    for name, sentinel in rebuild.sentinels.items():
+    for name, commands in rebuild.sentinels.items():
         text = f"clusterspec-{secrets.token_hex(8)}"
-        process = _run([word.replace("{value}", text) for word in sentinel.plant], rebuild, variables)
-        if process.returncode != 0 or _read(sentinel, rebuild, variables) != text:
+        process = _run([word.replace("{value}", text) for word in commands.plant], rebuild, variables)
+        if process.returncode != 0 or _read(commands, rebuild, variables) != text:
             raise UserError(
                 f"the test data for the sentinel {name} could not be written",
                 f"correct rebuild.sentinels.{name}",
@@ -59,13 +59,13 @@ def find_lost_sentinels(
 ) -> list[str]:
     """Return the names of the sentinels whose current value differs from the value in `planted`."""
     current_values: dict[str, str] = {
-        name: _read(sentinel, rebuild, variables) for name, sentinel in rebuild.sentinels.items()
+        name: _read(commands, rebuild, variables) for name, commands in rebuild.sentinels.items()
     }
     return [name for name, text in planted.items() if current_values.get(name) != text]
 
 
-def _read(sentinel: Sentinel, rebuild: Rebuild, variables: Variables) -> str:
-    process = _run(sentinel.read, rebuild, variables)
+def _read(commands: Sentinel, rebuild: Rebuild, variables: Variables) -> str:
+    process = _run(commands.read, rebuild, variables)
     return process.stdout.strip() if process.returncode == 0 else ""
 
 

@@ -126,7 +126,6 @@ def destroy(provider: Provider, built_again: None) -> None:  # noqa: ARG001 - fo
 
 
 @then("nothing of the platform is left on this machine, except layer 00")
-@then("only layer 00 is left of it on this machine")  # former text
 def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> None:
     remaining = record("what is left", leftovers(), "this machine")
     with blaming(DESTROY_INCOMPLETE, CLUSTER):
@@ -142,7 +141,6 @@ def bootstrap_from_scratch(provider: Provider) -> Api:
 
 
 @then("the cluster has a new ID, and does not have the ConfigMap")
-@then("it is another cluster, without the ConfigMap")  # former text
 def another_cluster(rebuilt: Api, before: OldCluster, record: Recorder) -> None:
     identity, names = record("the new cluster", (kubernetes.identity(rebuilt), _list_config_maps(rebuilt)))
     # Every namespace has kube-root-ca.crt, so an empty list means that ConfigMaps cannot be read.

@@ -80,7 +80,6 @@ def bootstrap_sets_secrets(provider: Provider) -> None:
 
 
 @then("the identity provider has the user with the same OIDC subject, and Gitea has the user's account")
-@then("the identity provider has the user with the same subject, and Gitea the account")  # former text
 def user_is_back(
     identity_data: IdentityData, gitea_data: GiteaData, inventory: Planned, eventually: Wait, record: Recorder
 ) -> None:

@@ -95,7 +95,6 @@ def bootstrap_again(provider: Provider) -> None:
 
 
 @then("every bootstrap unit is ready")
-@then("every unit of the plan is ready")  # former text
 def every_unit_is_ready(bootstrap_runs: Sequence[Bootstrap], record: Recorder) -> None:
     second = bootstrap_runs[-1]
     record("the units", sorted((phase.unit, str(phase.outcome)) for phase in second.phases))
@@ -120,7 +119,6 @@ def _get_first_changed(changes: Changes, objects_by_key: Mapping[str, Object]) -
 
 
 @then("no system service on a node was restarted")
-@then("no service of a node was restarted")  # former text
 def no_service_was_restarted(before: Platform, services_on: ListNodeServices, record: Recorder) -> None:
     after = record("the nodes' services", {name: services_on(name) for name in before.services})
     with blaming(SECOND_BOOTSTRAP_CHANGES, first_mismatch_ref("Node", after, before.services)):

@@ -75,7 +75,6 @@ def _measure_layer_times(bootstrap: Bootstrap) -> Mapping[str, float]:
 
 
 @then("every bootstrap unit was ready at the first attempt")
-@then("every unit of the plan was ready at the first attempt")  # former text
 def check_units(bootstrap: Bootstrap, target: Target, api: Api, record: Recorder) -> None:  # noqa: ARG001
     if verdict := _get_throwaway_verdict(target):
         no_findings(replace(cause, rule=cause.rule or UNIT_NOT_READY) for cause in verdict.read_findings())
@@ -181,7 +180,6 @@ def _wait_for_login_page(party: SsoApplication, eventually: Wait) -> SsoApplicat
 
 
 @then("no system service on a node has restarted or is unhealthy")
-@then("no service of a node has died")  # former text
 def no_service_died(inventory: Planned, services_on: ListNodeServices, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     unhealthy_services = {

@@ -49,7 +49,6 @@ def certificates_of(
 
 
 @then(parsers.parse("the certificates of {owner} are valid for the number of days in the inventory"))
-@then(parsers.parse("the certificates of {owner} are valid for the planned days"))  # former text
 def certificates_are_valid(
     certificates_of: CertificatesOf, inventory: Planned, record: Recorder, some: RequireSome, owner: str
 ) -> None:

@@ -111,7 +111,6 @@ def _require_handshakes(handshakes: HandshakesByHost) -> HandshakesByHost:
 
 
 @then("every certificate names its host and is valid for the number of days in the inventory")
-@then("every certificate names its host and is valid for the planned days")  # former text
 def certificates_are_valid(handshakes_with: HandshakesWith, acme: Acme) -> None:
     until = datetime.now(UTC) + timedelta(days=acme.days_left)
     invalid = {
@@ -208,9 +207,6 @@ def _find_unissued(
 
 
 @then("on the reference platform, every website with TLS has a Certificate from the issuer in the inventory")
-@then(
-    "on the roadmap's platform, every website with TLS has a Certificate from the planned issuer"
-)  # former text
 def websites_have_certificates(
     api: Api,
     inventory: Planned,
@@ -234,7 +230,6 @@ def _get_website_issuers(websites: Websites, resources: tuple[CertificateResourc
 
 
 @then("the issuer in the inventory has the chosen environment's directory URL")
-@then("the planned issuer has the chosen environment's directory URL")  # former text
 def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
     issuers = record("the issuers", cert_manager.list_issuers(api))
     directories = {issuer.name: issuer.directory for issuer in issuers if not issuer.namespace}
@@ -314,7 +309,6 @@ def _wait_for_issuance(
 
 
 @when("a website has a hostname that matches the wildcard", target_fixture="website")
-@when("a website has a host name below it", target_fixture="website")  # former text
 def website_below(make_website: MakeWebsites, wildcard: str) -> ScratchWebsite:
     return make_website("below", host=wildcard.replace("*", "any-name"), secret=WILDCARD)
 

@@ -107,10 +107,6 @@ def environment_without_limits(acme: Acme, unsupported: StopAsUnsupported) -> No
     parsers.parse("a website whose certificate is due for renewal {seconds:d} seconds after issuance"),
     target_fixture="website",
 )
-@given(
-    parsers.parse("a website whose certificate is due {seconds:d} seconds after issuance"),
-    target_fixture="website",
-)  # former text
 def website_with_short_certificate(
     scratch: Scratch, make_website: MakeWebsites, acme: Acme, seconds: int
 ) -> ScratchWebsite:
@@ -127,7 +123,6 @@ def website_with_short_certificate(
 
 
 @when("the ingress VIP serves the website's first certificate", target_fixture="first")
-@when("the ingress VIP serves its first certificate", target_fixture="first")  # former text
 def first_is_served(
     eventually: Wait,
     workstation: Vantage,

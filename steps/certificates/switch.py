@@ -77,7 +77,6 @@ def other_can_be_asked(acme: Acme, unsupported: StopAsUnsupported) -> None:
 
 
 @given("a Ready copy of the issuer in the inventory")
-@given("a Ready copy of the planned issuer")  # former text
 def ready_copy(issuer_copy: IssuerCopy, acme: Acme, eventually: Wait) -> None:
     issuer_copy.use(acme.chosen)
     _wait_for_account(issuer_copy, acme.chosen, eventually)
@@ -89,14 +88,12 @@ def copy_is_switched(issuer_copy: IssuerCopy, acme: Acme) -> None:
 
 
 @then("the copy is Ready, with an ACME account in that environment")
-@then("it is Ready with an account of that environment")  # former text
 def copy_has_account(issuer_copy: IssuerCopy, acme: Acme, eventually: Wait) -> None:
     with blaming(ISSUER_NOT_READY, Ref("ClusterIssuer", "", issuer_copy.scratch.namespace)):
         assert _wait_for_account(issuer_copy, acme.other, eventually) == ()
 
 
 @then("a website that uses the copy as its issuer serves a certificate from that environment")
-@then("a website that names the copy serves a chain of that environment")  # former text
 def website_has_other_chain(
     scratch: Scratch,
     make_website: MakeWebsites,

@@ -69,7 +69,6 @@ def _find_first_to_expire(
 
 
 @then("the scan reports the same certificate as clusterspec's TLS probe")
-@then("it reports the same certificate as our own probe")  # former text
 def reports_agree(scan: Scan) -> None:
     with blaming(TESTSSL_DISAGREES, subjects.host_ref(scan.host)):
         probe_results = _convert_to_testssl(scan.handshake)
@@ -90,9 +89,6 @@ def _convert_to_testssl(handshake: object) -> dict[str, list[str]]:
 
 
 @then(parsers.parse("it reports no findings of severity {severity:w} or above, except these:"))
-@then(
-    parsers.parse("it reports no other findings of severity {severity:w} or above than these:")
-)  # former text
 def findings_are_known(scan: Scan, severity: str, datatable: list[list[str]]) -> None:
     allowed_checks = _IGNORED_CHECKS | {finding for finding, _why in datatable[1:]}
     with blaming(TLS_WEAKNESS, subjects.host_ref(scan.host)):

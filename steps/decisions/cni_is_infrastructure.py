@@ -32,7 +32,6 @@ def objects_of_the_cni(api: Api, record: Recorder) -> tuple[Object, ...]:
 
 
 @then("at least one CNI object exists, and none has a GitOps tracking label or annotation")
-@then("at least one exists, and GitOps tracks none of them by a label or annotation")  # former text
 def none_is_owned_by_gitops(cni_objects: tuple[Object, ...]) -> None:
     with blaming(NONE_EXISTS, Ref("CNI", "", ""), "Install one of these CNIs, or leave out this scenario."):
         assert cni_objects != (), "no Calico, Cilium or flannel object was found by name"

@@ -44,9 +44,6 @@ def website(inventory: Planned) -> str:
 
 
 @then("the parent's referral has exactly the name servers in the inventory, with the VPS' address as glue")
-@then(
-    "the parent's referral has exactly the planned name servers, with the VPS' address as glue"
-)  # former text
 def parent_delegates(
     internet: Vantage, parent: str, website: str, inventory: Planned, names: NameServers, record: Recorder
 ) -> None:
@@ -71,7 +68,6 @@ def _parse_delegation(
 
 
 @then("the NS records at the parent, the primary and the VPS list exactly the name servers in the inventory")
-@then("the parent, the primary and the VPS name exactly the planned name servers")  # former text
 def ns_records_agree(
     names: NameServers, internet: Vantage, parent: str, inventory: Planned, record: Recorder
 ) -> None:
@@ -99,7 +95,6 @@ def _extract_name_servers(answer: Answer | NetworkFailure, names: NameServers) -
 
 
 @then("the primary and the VPS have the VPS' address for every name server in the inventory")
-@then("the primary and the VPS have the VPS' address for every planned name server")  # former text
 def name_servers_have_addresses(names: NameServers, inventory: Planned, record: Recorder) -> None:
     at_primary = record("addresses at the primary", _query_addresses(names.at_primary, inventory))
     at_vps = record("addresses at the VPS", _query_addresses(names.at_vps, inventory), names.internet)
@@ -122,7 +117,6 @@ def _query_addresses(
 
 
 @then(parsers.parse("every name server in the inventory returns an authoritative SOA over {protocol}"))
-@then(parsers.parse("every planned name server returns an authoritative SOA over {protocol}"))  # former text
 def name_servers_are_authoritative(
     internet: Vantage,
     speaking: RequireDnsProtocol,
@@ -171,7 +165,6 @@ def _is_authoritative(answer: Answer | NetworkFailure) -> bool:
 
 
 @then("the SOA has a name server from the inventory, and a mailbox in the parent's domain")
-@then("the SOA has a planned name server, and a mailbox in the parent's domain")  # former text
 def soa_is_valid(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA", names.soa(names.at_primary))
     with blaming(SOA_DIFFERS, names.zone):
@@ -224,7 +217,6 @@ def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
 
 
 @then("a public resolver returns the VPS' address for the test website")
-@then("a public resolver returns the VPS' address for it")  # former text
 def public_resolver_finds_website(
     internet: Vantage, inventory: Planned, website: str, names: NameServers, record: Recorder
 ) -> None:

@@ -101,7 +101,6 @@ def _wait_for_both_servers(
 
 
 @when("the first Ingress is deleted")
-@when("the first is deleted")  # former text
 def delete_first(scratch: Scratch, pair: IngressPair) -> None:
     scratch.delete("Ingress", pair[0].name)
 
@@ -150,7 +149,6 @@ def vps_answers_nxdomain(
 
 
 @then("the second Ingress keeps its A record at the primary and the VPS")
-@then("the second keeps its A record at both")  # former text
 def second_keeps_record(names: NameServers, pair: IngressPair, record: Recorder) -> None:
     (host,) = pair[1].hosts
     responses = record(f"{host} at the primary and at the VPS", [names.at_primary(host), names.at_vps(host)])
@@ -220,7 +218,6 @@ def vps_serves_every_host(eventually: Wait, api: Api, names: NameServers, within
 @then(
     "every ownership TXT record has the owner ID from the inventory and belongs to an existing Ingress host"
 )
-@then("every ownership TXT record has the planned owner id and an existing Ingress host")  # former text
 def no_orphans(
     eventually: Wait, api: Api, zone_records: ZoneRecords, names: NameServers, inventory: Planned
 ) -> None:
@@ -254,9 +251,6 @@ def _find_orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...],
     "an Ingress with its own host, and with the first name server's hostname as a second host",
     target_fixture="contested",
 )
-@given(
-    "an Ingress that also requests the first name server's name", target_fixture="contested"
-)  # former text
 def contested_name(
     publish_ingress: PublishIngress, inventory: Planned, zone_records: ZoneRecords
 ) -> ConflictingIngress:

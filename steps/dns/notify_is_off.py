@@ -83,7 +83,6 @@ def _require_capture_started(capture: Capture, vps: Vantage) -> str:
 
 
 @when("the interval in which PowerDNS would send a NOTIFY has passed")
-@when("PowerDNS' interval for NOTIFY has passed")  # former text
 def notify_interval_passes(
     in_powerdns: Callable[[], Vantage], eventually: Wait, names: NameServers, ingress: PublishedIngress
 ) -> None:

@@ -125,7 +125,6 @@ def _wait_for_pod_ip(eventually: Wait, api: Api, scratch: Scratch) -> str:
 
 
 @then("the copy resolves the test website, and only the DNS VIP has answered its queries")
-@then("it resolves the test website, and only the DNS VIP has answered it")  # former text
 def copy_queries_primary(
     eventually: Wait,
     inventory: Planned,
@@ -189,9 +188,6 @@ def _query_primary(names: NameServers, host: str, record: Recorder) -> tuple[str
         'the LoadBalancer Services of PowerDNS have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP'
     )
 )
-@then(
-    parsers.parse('its Services have externalTrafficPolicy "{policy}" and port 53 over UDP and TCP')
-)  # former text
 def services_have_policy(
     api: Api, inventory: Planned, names: NameServers, record: Recorder, policy: str
 ) -> None:
@@ -243,7 +239,6 @@ def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports:
 
 
 @then("PowerDNS allows an AXFR to exactly the networks in the inventory")
-@then("PowerDNS allows an AXFR to exactly the planned networks")  # former text
 def axfr_is_for_planned_networks(
     in_powerdns: Callable[[], Vantage], inventory: Planned, record: Recorder
 ) -> None:

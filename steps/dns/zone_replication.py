@@ -63,7 +63,6 @@ def axfr_from_primary(vantage_of: VantageOf, names: NameServers, record: Recorde
 
 
 @then("the AXFR contains exactly the records in PowerDNS")
-@then("it receives exactly the records in PowerDNS")  # former text
 def axfr_is_the_zone(
     eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: NameServers
 ) -> None:
@@ -96,7 +95,6 @@ def vps_has_serial(
 
 
 @then("the VPS serves every record in PowerDNS")
-@then("it serves every record in PowerDNS")  # former text
 def vps_serves_every_record(
     eventually: Wait,
     names: NameServers,
@@ -135,7 +133,6 @@ def _extract_records(name: str, rdtype: str, answer: object) -> Iterable[Record]
 
 
 @then("the primary and the VPS have the SOA refresh and retry intervals in the inventory")
-@then("the primary and the VPS have the planned refresh and retry")  # former text
 def soa_is_planned(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
     timers = {
@@ -238,7 +235,6 @@ def _drop_apex_records(outcome: object) -> Iterable[Record]:
 
 
 @then("the SOA's expire and minimum are within the limits in the inventory")
-@then("the SOA's expire and minimum are within the planned limits")  # former text
 def soa_is_within_limits(names: NameServers, inventory: Planned, record: Recorder) -> None:
     soa = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
@@ -305,7 +301,6 @@ def transfer_without_probing(
 
 
 @then("the AXFR stalls for the VPS, but completes for the operator's workstation")
-@then("it stalls for the VPS, but completes for the operator's workstation")  # former text
 def check_black_hole(control_transfers: list[Axfr], names: NameServers, record: Recorder) -> None:
     to_vps, to_workstation = (
         record("an AXFR without TCP MTU probing", axfr.outcome, axfr.vantage) for axfr in control_transfers

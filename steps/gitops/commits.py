@@ -103,7 +103,6 @@ def is_deleted(own_flux: ScratchFlux, eventually: Wait) -> None:
 
 
 @given("a Kustomization with a ConfigMap depends on a Kustomization with a slow-starting pod")
-@given("a Kustomization with a ConfigMap, which depends on one with a slow pod")  # former text
 def dependent(own_flux: ScratchFlux, git_branch: GitBranch, pod_image: str) -> None:
     _publish_branch(
         own_flux,

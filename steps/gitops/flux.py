@@ -79,7 +79,6 @@ def _is_blocking(resource: Reconciled, unaccepted: DropAccepted) -> bool:
 
 
 @then("every custom resource that Flux applies reports in its status conditions that it is ready")
-@then("every custom resource that Flux applies is ready by its own condition")  # former text
 def custom_resources_are_ready(
     flux: Flux, eventually: Wait, judged_objects: GetHealthSnapshot, unsupported: StopAsUnsupported
 ) -> None:

@@ -76,7 +76,6 @@ def is_reported(own_flux: ScratchFlux, eventually: Wait, kind: str, reason: str)
 
 
 @given("a Flux Alert that notifies a test webhook")
-@given("an Alert to a new website")  # former text
 def alert(own_flux: ScratchFlux, pod_image: str, eventually: Wait) -> None:
     _start_website(own_flux, pod_image)
     with blaming(TEST_POD_NOT_READY, Ref("Pod", own_flux.scratch.namespace, WEBSITE)):
@@ -100,7 +99,6 @@ def fail(own_flux: ScratchFlux) -> None:
 
 
 @then("the webhook receives a notification with the reason for the failure")
-@then("the website receives its reason")  # former text
 def is_received(own_flux: ScratchFlux, scratch: Scratch, eventually: Wait) -> None:
     with blaming(FLUX_ALERT_NOT_SENT, Ref("Alert", scratch.namespace, WEBSITE)):
         eventually(

@@ -80,9 +80,6 @@ def _get_or_create_account(
     "the account signs in to every website of its identity provider, each in a new browser window",
     target_fixture="sessions",
 )
-@when(
-    "it signs in to every website of its provider, each in a new browser window", target_fixture="sessions"
-)  # former text
 def account_signs_in(
     account: Account, follow_logins: FollowLogins, windows: BrowserWindows, record: Recorder
 ) -> Sequence[Session]:
@@ -140,7 +137,6 @@ def _read_cookies(visitor: Visitor, url: str) -> Cookies:
 
 
 @then("the login to each of these websites succeeds")
-@then("it arrives at each of them")  # former text
 def account_arrives(sessions: Sequence[Session], account: Account) -> None:
     no_findings(_find_rejections(sessions, account))
     _require_completed_logins(sessions)
@@ -175,7 +171,6 @@ def _require_completed_logins(sessions: Sequence[Session]) -> None:
 
 
 @then("altered session cookies give access to no website")
-@then("the cookies of its sessions open nothing once they are altered")  # former text
 def altered_sessions_are_refused(sessions: Sequence[Session], record: Recorder) -> None:
     no_findings(finding for session in sessions for finding in _check_altered_cookies(session, record))
 
@@ -202,7 +197,6 @@ def _check_altered_cookies(session: Session, record: Recorder) -> Iterator[Findi
 
 
 @then("the provider redirects to no unregistered redirect URI, even while the account is signed in")
-@then("its provider redirects to no foreign address now that it is signed in")  # former text
 def foreign_redirects_are_refused(sessions: Sequence[Session], record: Recorder) -> None:
     no_findings(finding for session in sessions for finding in _check_foreign_redirect(session, record))
 

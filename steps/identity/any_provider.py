@@ -74,9 +74,6 @@ def _require_all_observed(results: Sequence[tuple[Website, object]]) -> None:
 
 
 @when("an anonymous client follows the login redirects of every website", target_fixture="followed")
-@when(
-    "a visitor without a cookie follows the login of every website", target_fixture="followed"
-)  # former text
 def logins_are_followed(follow_logins: FollowLogins, record: Recorder) -> LoginReplies:
     logins = follow_logins()
     replies = _probe_websites(
@@ -120,7 +117,6 @@ def _find_outages(followed: LoginReplies) -> Iterator[tuple[str, str]]:
 
 
 @then("each login page has a public HTTPS URL, and its provider does not reject the authorization request")
-@then("each login is at a public HTTPS address, and its provider does not reject it")  # former text
 def logins_are_accepted(followed: LoginReplies) -> None:
     no_findings(_check_logins(followed))
 
@@ -194,13 +190,11 @@ def providers_answer(providers: Sequence[Provider]) -> None:
 
 
 @then("each discovery document is complete, and sends browsers to a public HTTPS URL")
-@then("each document is complete, and sends browsers to a public HTTPS address")  # former text
 def documents_are_usable(providers: Sequence[Provider]) -> None:
     no_findings(finding for provider in providers for finding in issuers.document_findings(provider))
 
 
 @then("each provider publishes a key that can verify its tokens, and no private or symmetric key")
-@then("each provider serves a key that verifies its tokens, and no secret one")  # former text
 def keys_are_served(providers: Sequence[Provider]) -> None:
     no_findings(finding for provider in providers for finding in issuers.key_findings(provider))
     if all(provider.keys is None for provider in providers):
@@ -214,9 +208,6 @@ Redirects = Sequence[tuple[Website, ForeignRedirect | CannotObserve]]
     "the authorization request of every login is repeated with unregistered redirect URIs",
     target_fixture="redirects",
 )
-@when(
-    "the request of every login is repeated with foreign redirect URIs", target_fixture="redirects"
-)  # former text
 def requests_are_altered(follow_logins: FollowLogins, record: Recorder) -> Redirects:
     logins = follow_logins()
     oidc_websites = [website for website in logins.clients if website.entrance.request]
@@ -247,7 +238,6 @@ def _require_conclusive(redirects: Redirects, logins: Logins, record: Recorder) 
 
 
 @then("no provider redirects to an unregistered URI")
-@then("no provider redirects to one of them")  # former text
 def foreign_redirects_are_refused(redirects: Redirects) -> None:
     observed = (result for _, result in redirects if isinstance(result, ForeignRedirect))
     no_findings(finding for result in observed for finding in result.findings)
@@ -261,10 +251,6 @@ Forgeries = Sequence[tuple[Website, Sequence[Tried] | CannotObserve]]
     "a forged cookie, an unsigned token and identity headers are sent to every website that requires a login",
     target_fixture="tried",
 )
-@when(
-    "every website that asks for a login gets a made-up cookie, an unsigned token and identity headers",
-    target_fixture="tried",
-)  # former text
 def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Forgeries:
     logins = follow_logins()
     protected = [website for website in logins.websites if forgeries.is_closed(website.entrance)]
@@ -305,7 +291,6 @@ def _guess_username(inventory: Inventory, host: str) -> str:
 
 
 @then("none of these requests bypasses the login")
-@then("none of them opens it")  # former text
 def forgeries_are_refused(tried: Forgeries) -> None:
     no_findings(
         Finding.of(FORGED_IDENTITY_ACCEPTED, website.object, str(answer), remediation=answer.remediation)

@@ -49,10 +49,6 @@ def _summarize_exchange(exchanged: TokenExchangeResult) -> str:
     ),
     target_fixture="exchanges",
 )
-@when(
-    parsers.parse("codes for {name:w} are exchanged with another, no and the right code_verifier"),
-    target_fixture="exchanges",
-)  # former text
 def exchanged_with_verifiers(
     as_client: GetOidcClient, name: str, person: SsoUser, record: Recorder
 ) -> Exchanges:

@@ -142,7 +142,6 @@ def _start_altered_login(
 
 
 @then("the provider rejects each of these URIs and does not redirect")
-@then("the provider rejects each of them and does not redirect")  # former text
 def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
     accepted = {
         alteration: str(answer)

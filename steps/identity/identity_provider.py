@@ -96,7 +96,6 @@ def _get_provider_ref(documents: DiscoveryDocuments) -> Ref:
 
 
 @then("each document has the required metadata")
-@then("each has the required metadata")  # former text
 def documents_are_complete(described: DiscoveryDocuments) -> None:
     with blaming(DISCOVERY_UNUSABLE, _get_provider_ref(described)):
         missing = {name: document.missing for name, document in described.items() if document.missing}
@@ -104,7 +103,6 @@ def documents_are_complete(described: DiscoveryDocuments) -> None:
 
 
 @then("each document names the requested issuer")
-@then("each names the requested issuer")  # former text
 def issuers_are_equal(described: DiscoveryDocuments) -> None:
     mismatches = {
         name: f"{document.issuer} (expected {document.asked})"
@@ -116,7 +114,6 @@ def issuers_are_equal(described: DiscoveryDocuments) -> None:
 
 
 @then("each issuer supports authorization codes, and PKCE with S256")
-@then("each supports authorization codes, and PKCE with S256")  # former text
 def codes_are_supported(described: DiscoveryDocuments) -> None:
     supported = {
         name: (
@@ -199,7 +196,6 @@ def keys_are_published(signed_in: SignedIn, record: Recorder) -> None:
 
 
 @then("the ID token has an RS256 signature from one of these keys")
-@then("one of them signed the ID token with RS256")  # former text
 def token_is_signed(signed_in: SignedIn, record: Recorder) -> None:
     signed = record("the ID token", signed_in.signed, signed_in.as_client.internet)
     with blaming(SIGNING_KEYS_UNUSABLE, signed_in.as_client.ref):
@@ -212,7 +208,6 @@ def token_is_signed(signed_in: SignedIn, record: Recorder) -> None:
 
 
 @then("the ID token has the right issuer, this client as its only audience, and the user as its subject")
-@then("the ID token names the issuer, only this client, and the user")  # former text
 def token_is_for_the_client(signed_in: SignedIn, person: SsoUser) -> None:
     claims, client = signed_in.signed.claims, signed_in.as_client
     audience = claims.get("aud") if isinstance(claims.get("aud"), list) else [claims.get("aud")]
@@ -261,7 +256,6 @@ def nonce_is_unchanged(signed_in: SignedIn) -> None:
 
 
 @then(parsers.parse("the ID token's issue time is at most {seconds:d} seconds off the workstation's clock"))
-@then(parsers.parse("the ID token was issued at most {seconds:d} seconds from now"))  # former text
 def issued_now(signed_in: SignedIn, seconds: int, record: Recorder) -> None:
     ahead = round(float(signed_in.signed.claims.get("iat", 0)) - signed_in.at, 1)
     record("how far the provider's clock is ahead, in seconds", ahead, signed_in.as_client.internet)
@@ -272,7 +266,6 @@ def issued_now(signed_in: SignedIn, seconds: int, record: Recorder) -> None:
 
 
 @then("the ID token has not expired, and its iat, nbf and auth_time are not in the future")
-@then("it has not expired, and has no time in the future")  # former text
 def times_are_valid(signed_in: SignedIn) -> None:
     claims, now = signed_in.signed.claims, _now()
     with blaming(TOKEN_TIMES_WRONG, signed_in.as_client.provider):

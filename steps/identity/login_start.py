@@ -113,7 +113,6 @@ def two_clients_start_login(
 
 
 @then(parsers.parse("the two state parameters differ, and have at least {size:d} characters"))
-@then(parsers.parse("their states differ, and have at least {size:d} characters"))  # former text
 def states_differ(both: tuple[StartedLogin, StartedLogin], size: int) -> None:
     # Assert only on lengths, so that a failure does not print the secret OAuth `state` values.
     lengths = [len(state) for state in {begun.start.state for begun in both}]

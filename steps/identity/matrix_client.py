@@ -57,7 +57,6 @@ def login_flows(relying_party: GetSsoApplication, record: Recorder) -> OfferedPr
 
 
 @then("the login flows include single sign-on with the identity provider")
-@then("they include single sign-on by the identity provider")  # former text
 def provider_is_offered(offered: OfferedProviders, relying_party: GetSsoApplication) -> None:
     provider = relying_party(MATRIX).planned.login_start.rpartition("/")[2]
     with blaming(LOGIN_NOT_STARTED, relying_party(MATRIX).ref):
@@ -68,7 +67,6 @@ def provider_is_offered(offered: OfferedProviders, relying_party: GetSsoApplicat
 
 
 @when("the user signs in to Matrix with a Matrix client", target_fixture="client")
-@when("the user signs in to Matrix by a client", target_fixture="client")  # former text
 def signs_in_by_client(sign_in: SignIn, relying_party: GetSsoApplication, person: SsoUser) -> Client:
     party = relying_party(MATRIX)
     try_login = partial(_sign_in_client, sign_in, party, person)

@@ -143,7 +143,6 @@ def was_administrator(browse: BrowserLogins, member: Member) -> None:
 
 
 @given("the user has signed in without admin permissions", target_fixture="session")
-@given("the user has signed in without admin rights", target_fixture="session")  # former text
 def was_no_administrator(browse: BrowserLogins, member: Member) -> Session:
     session = browse.sign_in(member)
     is_no_administrator(session)

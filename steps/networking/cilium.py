@@ -89,7 +89,6 @@ def kube_proxy_is_replaced(settles: AwaitNoFindings, agents: Agents) -> None:
 
 
 @then("every agent lists every cluster IP and load balancer address as a Service frontend")
-@then("every agent translates every cluster IP and load balancer address")  # former text
 def services_are_translated(settles: AwaitNoFindings, api: Api, agents: Agents) -> None:
     settles(
         lambda: cilium.find_untranslated_services(agents, cilium.map_service_frontends(api)),

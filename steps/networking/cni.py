@@ -220,7 +220,6 @@ def public_names_are_resolved(
 
 
 @then("each pod resolves that host with its own DNS search list, and gets no answer from a wildcard record")
-@then("each pod resolves that host by its search list, and no wildcard answers for it")  # former text
 def pods_resolve(eventually: Wait, outside_clients: EgressClients, acme: Acme) -> None:
     eventually(
         lambda: outside_clients.check_resolution(acme.chosen.host),

@@ -46,7 +46,6 @@ HandshakeAndResponse = tuple[Handshake | NetworkFailure, Response | NetworkFailu
 
 
 @then("the ingress controller has the number of ready pods in the inventory, each on a different node")
-@then("the ingress controller has all planned pods, each on another node")  # former text
 def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
     # Poll, because a rollout may be replacing one of the pods.
     with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
@@ -59,7 +58,6 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
 
 
 @then("the IngressClass in the inventory is the only default")
-@then("only the planned IngressClass is a default")  # former text
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     classes = record("the IngressClasses", ingresses.list_classes(api))
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("IngressClass", "", inventory.ingress.class_name)):
@@ -172,7 +170,6 @@ def paths_are_unique(api: Api, record: Recorder, some: RequireSome) -> None:
 
 
 @then("no Ingress filters by client IP address, because the VPS replaces that address with its own")
-@then("no Ingress has a list of client addresses, which the VPS replaces by its own")  # former text
 def clients_are_not_filtered(api: Api, record: Recorder) -> None:
     all_routes = record("the Ingresses of the cluster", routes.list_http_routes(api))
     filtered = [route for route in require_any("Ingress or route", all_routes) if route.filtered]

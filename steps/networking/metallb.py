@@ -43,7 +43,6 @@ class AnnouncedService:
 
 
 @then("MetalLB has exactly the pools and ranges in the inventory")
-@then("MetalLB has exactly the planned pools and ranges")  # former text
 def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     pools = _keep_ipv4_ranges(
         record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
@@ -88,7 +87,6 @@ def create_first(
 
 
 @when("a second Service requests the ingress pool")
-@when("another one requests the ingress pool")  # former text
 def create_second(load_balancers: LoadBalancers, greeters: EchoPods) -> None:
     load_balancers.create(SECOND, pods=greeters.service, pool=INGRESS_POOL)
 
@@ -104,7 +102,6 @@ def has_auto_assigned_address(load_balancers: LoadBalancers) -> str:
 
 
 @then("every pod of the Service answers the operator's workstation and the VPS at that address")
-@then("every pod answers the operator's workstation and the VPS there")  # former text
 def answers_inside_and_outside(
     load_balancers: LoadBalancers, workstation: Vantage, vps: Vantage, address: str, greeters: EchoPods
 ) -> None:
@@ -182,7 +179,6 @@ def announcer_off(power: Power, announced: AnnouncedService) -> None:
 
 
 @then("the Service answers again in time")
-@then("it answers again in time")  # former text
 def answers_again(
     load_balancers: LoadBalancers, workstation: Vantage, announced: AnnouncedService, timeouts: TimeoutsByName
 ) -> None:

@@ -79,9 +79,6 @@ def _start_pods(start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPo
 
 
 @given("a server pod on the last worker answers a client pod and another pod", target_fixture="guarded")
-@given(
-    "a server on the last worker answers a client and another pod", target_fixture="guarded"
-)  # former text
 def server_answers_everybody(
     start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, eventually: Wait
 ) -> PolicyTestPods:

@@ -183,7 +183,6 @@ def certificate_is_issued(eventually: Wait, api: Api, publication: Publication) 
 
 
 @then("the website answers the public internet with a trusted certificate")
-@then("it answers the public internet with a trusted certificate")  # former text
 def website_is_public(eventually: Wait, internet: Vantage, publication: Publication, acme: Acme) -> None:
     with blaming(UNEXPECTED_ANSWER, subjects.host_ref(publication.website.host)):
         eventually(
@@ -197,7 +196,6 @@ def website_is_public(eventually: Wait, internet: Vantage, publication: Publicat
 
 
 @then("the report records how long each stage took")
-@then("the report has the seconds of each hop")  # former text
 def hops_are_reported(publication: Publication, record: Recorder, internet: Vantage) -> None:
     record("the hops of a new website", publication, internet)
     with blaming(UNEXPECTED_ANSWER, subjects.host_ref(publication.website.host)):
@@ -373,7 +371,6 @@ def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websit
 @then(
     "every host with an upload size in the inventory accepts a request for that size from the public internet"
 )
-@then("every host with a planned upload size accepts such a request from the public internet")  # former text
 def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     answers = {
         host: sessions.probe_body_size(internet, host, size * MEGABYTE, acme.chosen.roots)
@@ -393,9 +390,6 @@ def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, reco
 @then(
     "of all Ingress hosts and all names in the zone, only those in the inventory answer the public internet"
 )
-@then(
-    "of all Ingress hosts and all names of the zone, only the planned ones answer the public internet"
-)  # former text
 def only_planned_hosts_are_public(
     api: Api,
     internet: Vantage,
@@ -462,9 +456,6 @@ def _list_unplanned_hosts(
 @when(
     "an anonymous client requests each website that needs a login, through the VPS", target_fixture="visits"
 )
-@when(
-    "an anonymous client requests those that need a login, through the VPS", target_fixture="visits"
-)  # former text
 def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
     visits = visit_paths(Pinned(internet, inventory.address_of("vps")), inventory.logins, websites.ingresses)
     # Record plain text. As structured observations, these expected responses would mislead root cause analysis.
@@ -473,7 +464,6 @@ def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites,
 
 
 @then("each of these websites answers")
-@then("each of them answers")  # former text
 def websites_answer(visits: Visits) -> None:
     unresponsive = [host for host, responses in visits.items() if not any(map(is_answer, responses.values()))]
     with blaming(UNEXPECTED_ANSWER, subjects.first_name_ref("Host", unresponsive)):
@@ -481,7 +471,6 @@ def websites_answer(visits: Visits) -> None:
 
 
 @then("only their public paths are served without a login")
-@then("it serves only its public paths without a login")  # former text
 def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
     open_paths = record("the paths that lack a login", find_unprotected(inventory.logins, visits))
     with blaming(

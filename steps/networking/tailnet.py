@@ -53,13 +53,11 @@ def router_forwards(
 
 
 @then("every control-plane node answers a ping from the VPS without a relay")
-@then("every control-plane node answers a ping of the VPS on a direct path")  # former text
 def paths_are_direct(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
     no_findings(record("problems with the paths", tailnet.paths(), vps))
 
 
 @then("the node keys and the API key are valid for the number of days in the inventory")
-@then("the node keys and the API key are valid for the planned days")  # former text
 def keys_are_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
     no_findings(record("the keys that expire soon", tailnet.keys(), vps))
 
@@ -67,8 +65,5 @@ def keys_are_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
 @then(
     "the VPS trusts the certificate of the control server, which is valid for the number of days in the inventory"
 )
-@then(
-    "the VPS trusts the certificate of the control server, which is valid for the planned days"
-)  # former text
 def certificate_is_valid(tailnet: Survey, vps: Vantage, record: Recorder) -> None:
     no_findings(record("problems with the certificate", tailnet.certificate(), vps))

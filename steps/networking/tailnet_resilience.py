@@ -57,14 +57,12 @@ def tailnet_works(eventually: Wait, tailnet: Survey, vip_ports: tuple[TcpEndpoin
 
 
 @when("the route approval of the active subnet router is withdrawn", target_fixture="loss")
-@when("the approval of the serving router is withdrawn", target_fixture="loss")  # former text
 def withdraw(breaking: ActiveFaults, serving_router: Node) -> RouterLoss:
     breaking.inject(ROUTE_UNAPPROVED_FAULT)
     return RouterLoss(serving_router, time.monotonic())
 
 
 @when("the active subnet router is powered off", target_fixture="loss")
-@when("the serving router is powered off", target_fixture="loss")  # former text
 def router_off(power: Power, serving_router: Node) -> RouterLoss:
     switch_power(power, (serving_router,), "off")
     return RouterLoss(serving_router, time.monotonic())

@@ -144,7 +144,6 @@ def not_forwarded(handshakes: Handshakes) -> None:
 
 
 @then("the VPS presents certificates for its own websites, and the cluster does not")
-@then("only the VPS presents certificates for its websites")  # former text
 def own_sites_are_served(
     internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder
 ) -> None:
@@ -178,7 +177,6 @@ def _list_served_sites(
 
 
 @then("the certificates of the VPS' own websites are valid for the number of days in the inventory")
-@then("the certificates of the VPS' own websites are valid for the planned days")  # former text
 def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     handshakes = collect_handshakes(
         internet, inventory.address_of("vps"), require_any("own website", inventory.vps.own_sites), None
@@ -254,7 +252,6 @@ def request_over_http(
 
 
 @then("the VPS answers, and its response differs from the response of the ingress VIP")
-@then("the VPS answers, and not as the ingress VIP does")  # former text
 def vps_answers_itself(
     answer: Response | NetworkFailure,
     workstation: Vantage,

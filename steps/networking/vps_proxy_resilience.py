@@ -91,7 +91,6 @@ def websites_are_up_again(
 
 
 @then("all ingress pods run again, each on a different node")
-@then("all ingress pods run again, each on another node")  # former text
 def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> None:
     with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
         eventually(

@@ -74,7 +74,6 @@ class AnonymousRequest:
 
 
 @then("every control-plane node has a healthy voting etcd member, and all members agree on one leader")
-@then("every control-plane node has a healthy voting etcd member, and all name one leader")  # former text
 def etcd_is_healthy(
     eventually: Wait, workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials
 ) -> None:
@@ -229,9 +228,6 @@ def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping
 
 
 @then(parsers.parse('it may annotate only its own node; the other requests get "{status:d} Forbidden"'))
-@then(
-    parsers.parse('only its own node is allowed; the others are answered "{status:d} Forbidden"')
-)  # former text
 def only_its_own_node(
     annotating: Mapping[str, Allowed | Denied], inventory: Planned, some: RequireSome, status: int
 ) -> None:
@@ -246,7 +242,6 @@ def only_its_own_node(
 
 
 @when("a ServiceAccount without permissions lists all Secrets", target_fixture="account_answer")
-@when("a service account without rights lists all Secrets", target_fixture="account_answer")  # former text
 def account_lists_secrets(api: Api, record: Recorder) -> Allowed | Denied:
     account = Identity.of_account("default", NOBODY)
     return record(
@@ -313,7 +308,6 @@ def _is_healthy(api: Api, node: str) -> bool:
 
 
 @then("every bootstrap token has an expiration time")
-@then("every token that lets a node join has an expiration")  # former text
 def tokens_expire(api: Api, record: Recorder) -> None:
     tokens = record("the bootstrap tokens", access.bootstrap_tokens(api))
     permanent = list(access.find_permanent_tokens(tokens))

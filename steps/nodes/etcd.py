@@ -41,7 +41,6 @@ def _get_started_address(member: Member) -> str:
 
 
 @then("every member answers a client with the operator's certificate, and none answers without a certificate")
-@then("no member answers a client without a certificate, but each answers the operator")  # former text
 def clients_need_a_certificate(
     workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials, record: Recorder
 ) -> None:

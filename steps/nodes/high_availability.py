@@ -163,7 +163,6 @@ def _list_refusing_servers(outcomes: Mapping[str, Outcome]) -> list[str]:
 
 
 @then("only that worker becomes NotReady in time")
-@then("it alone becomes NotReady in time")  # former text
 def only_this_one_is_not_ready(
     eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: TimeoutsByName
 ) -> None:

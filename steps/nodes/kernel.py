@@ -68,7 +68,6 @@ def _list_pods(api: Api, scratch: Scratch, sysctl: str) -> Mapping[str, Pod]:
 
 
 @then("the first pod runs with its sysctl set")
-@then("the first runs with this value")  # former text
 def first_runs(
     eventually: Wait,
     api: Api,
@@ -113,7 +112,6 @@ def _require_value(pods: Mapping[str, Pod], in_pod: GetPodVantage, sysctl: str, 
 
 
 @then(parsers.parse("the second pod fails with {reason}"))
-@then(parsers.parse("the other fails with {reason}"))  # former text
 def other_fails(
     eventually: Wait,
     api: Api,
@@ -141,7 +139,6 @@ def _get_phases(pods: Mapping[str, Pod]) -> dict[str, tuple[str, str]]:
 
 
 @then("every kubelet allows exactly the unsafe sysctls in the inventory")
-@then("every kubelet allows exactly the planned unsafe sysctls")  # former text
 def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
     allowed = {machine.name: node.unsafe_sysctls(api, machine.name) for machine in inventory.nodes}
     planned = dict.fromkeys(allowed, frozenset(inventory.node.unsafe_sysctls))
@@ -227,7 +224,6 @@ def _find_stopped_services(services: tuple[NodeService, ...], init_system: str) 
 
 
 @then("the interface of every node has only its IPv4 address in the inventory, besides the API VIP")
-@then("the interface of every node has only its planned IPv4 address, besides the API VIP")  # former text
 def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) -> None:
     addresses = record(
         f"the IPv4 addresses of {inventory.node.interface}", _read_node_addresses(inventory, on_node)

@@ -12,7 +12,6 @@ from clusterspec.findings.blame import blaming
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.health import Snapshot
-from clusterspec.health.nodes import conditions as node_risks
 from clusterspec.health.nodes.optional_nodes import is_optional_node
 from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
 from clusterspec.inventory import Acme, Planned
@@ -61,7 +60,6 @@ Addresses = Mapping[str, tuple[str, ...]]
 # The key of the API server's version in a mapping that is otherwise keyed by node name.
 API = "the API"
 CONTROL_PLANE = "control-plane"
-NEUTRAL = node_risks.NEUTRAL_CONDITIONS
 TAINT = "node-role.kubernetes.io/control-plane=:NoSchedule"
 
 
@@ -92,7 +90,6 @@ def _require_stable_readiness(holds: Wait, api: Api, inventory: Planned, snapsho
 
 
 @then("the hostname command in every pod prints the pod's name")
-@then("every pod says its own name")  # former text
 def pods_say_their_names(greeters: EchoPods, in_pod: GetPodVantage, record: Recorder) -> None:
     hostnames = {
         pod.name: in_pod(pod.namespace, pod.name).run(["hostname"]).stdout.strip()
@@ -111,7 +108,6 @@ def pods_say_their_names(greeters: EchoPods, in_pod: GetPodVantage, record: Reco
 
 
 @then("every node has the InternalIP in the inventory", target_fixture="addresses")
-@then("every node has the planned InternalIP", target_fixture="addresses")  # former text
 def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Addresses:
     addresses = record(
         "the nodes' addresses", {node.name: node.ipv4 for node in present_nodes(api, inventory)}
@@ -140,7 +136,6 @@ def _match_planned_addresses(addresses: Addresses, inventory: Planned) -> Mappin
 
 
 @then("on the reference platform, no node has a second IPv4 InternalIP")
-@then("on the roadmap's platform, no node has a second IPv4 InternalIP")  # former text
 def no_second_address(addresses: Addresses, inventory: Planned) -> None:
     if inventory.conventions:
         multihomed = {
@@ -151,7 +146,6 @@ def no_second_address(addresses: Addresses, inventory: Planned) -> None:
 
 
 @then("every node's interface has only its address in the inventory, and one of them also has the API VIP")
-@then("every network card has only its planned address, and one the API VIP too")  # former text
 def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record: Recorder) -> None:
     interface_addresses = record(
         "the addresses of the network cards", _read_interface_addresses(inventory, on_node)
@@ -220,7 +214,6 @@ def _find_extra_addresses(
 
 
 @then("only control-plane nodes have the control-plane role and its NoSchedule taint")
-@then("only control-plane nodes have that role and its NoSchedule taint")  # former text
 def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
     nodes = record(
         "the nodes' roles and taints",
@@ -245,9 +238,6 @@ def _get_expected_roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, 
     "the API server runs the version in the inventory, and every kubelet is within the supported version skew",
     target_fixture="versions",
 )
-@then(
-    "the API has the planned version, and every kubelet one that this API supports", target_fixture="versions"
-)  # former text
 def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, str]:
     versions = record("the Kubernetes versions", _read_versions(api, inventory))
     with blaming(
@@ -289,7 +279,6 @@ def _find_unsupported_versions(versions: Mapping[str, str]) -> Mapping[str, str]
 
 
 @then("on the reference platform, every kubelet also runs the version in the inventory")
-@then("on the roadmap's platform, every kubelet has the planned version too")  # former text
 def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
     if inventory.conventions:
         names = (API, *(machine.name for machine in inventory.nodes))

@@ -96,7 +96,6 @@ def _get_node_ref(node: Node) -> Ref:
 
 
 @then("talosctl can read the version of every node")
-@then("every node tells talosctl its version")  # former text
 def every_node_answers(machines: TalosNodes) -> None:
     no_findings(machines.check_nodes("the versions of Talos", talos_api.version, _check_reachable))
 
@@ -146,7 +145,6 @@ def _check_stage(node: Node, machine: Machine) -> Iterator[Finding]:
 
 
 @then("no node is waiting for time synchronization, its network, a service, a static pod or Node readiness")
-@then("no node waits for its time, its network, a service, a static pod or its Node")  # former text
 def conditions_are_met(machines: TalosNodes) -> None:
     no_findings(
         machines.check_nodes("the conditions of Talos", talos_api.get_machine_status, _check_conditions)
@@ -173,7 +171,6 @@ def _report_diagnostics(node: Node, diagnostics: tuple[Diagnostic, ...]) -> Iter
 
 
 @then("every node runs the Talos version in the inventory")
-@then("every node has the planned version of Talos")  # former text
 def planned_version(machines: TalosNodes, planned_image: Talos) -> None:
     def check_version(node: Node, version: str) -> Iterator[Finding]:
         if version != planned_image.version:
@@ -194,7 +191,6 @@ def _read_version(
 
 
 @then("every node has exactly the system extensions in the inventory for its role")
-@then("every node has exactly the system extensions that are planned for its role")  # former text
 def planned_extensions(machines: TalosNodes, planned_image: Talos) -> None:
     no_findings(
         machines.check_nodes(
@@ -215,9 +211,6 @@ def _compare_extensions(node: Node, installed: frozenset[str], planned: frozense
 
 
 @then("the Talos API on every node requires a client certificate, and accepts the operator's certificate")
-@then(
-    "every node asks a client without a certificate for one, but answers the operator at the same address"
-)  # former text
 def strangers_are_refused(machines: TalosNodes) -> None:
     no_findings(
         machines.check_nodes(
@@ -272,9 +265,6 @@ def _read_boot_state(api: Api, node: Node) -> Rebooted:
 @then(
     "the worker is Ready after a new boot, has its address in the inventory, and Talos reports no unmet condition"
 )
-@then(
-    "it is Ready after a new boot, at its planned address, and Talos runs there without an unmet condition"
-)  # former text
 def worker_returns(
     eventually: Wait, api: Api, workstation: Vantage, talosconfig: Path | None, rebooted: Rebooted
 ) -> None:

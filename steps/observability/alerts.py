@@ -57,7 +57,6 @@ def _build_test_alert(monitoring: Monitoring, namespace: str, workstation: Vanta
 
 
 @when("a pod crashes repeatedly")
-@when("a pod fails again and again")  # former text
 def pod_fails(scratch: Scratch, pod_image: str, api: Api, eventually: Wait, timeouts: TimeoutsByName) -> None:
     scratch.apply("failing.yaml", name=POD, image=pod_image, seconds=_compute_lifetime(timeouts))
     with blaming(TEST_POD_NOT_READY, Ref("Pod", scratch.namespace, POD)):
@@ -86,13 +85,11 @@ def pod_is_deleted(scratch: Scratch) -> None:
 
 
 @then("its alert stops firing")
-@then("its alert ends")  # former text
 def alert_ends(settles: AwaitNoFindings, alert: Followed) -> None:
     settles(alert.still_firing, f"{alert.name} stops firing", timeouts="alert")
 
 
 @then(parsers.re("the receiver is notified that the alert is (?P<state>firing|resolved)"))
-@then(parsers.re("the receiver is told that it is (?P<state>firing|resolved)"))  # former text
 def receiver_is_told(settles: AwaitNoFindings, alert: Followed, state: str) -> None:
     settles(
         lambda: alert.undelivered(state), f"{alert.receiver} has received the {state} alert", timeouts="alert"
@@ -100,7 +97,6 @@ def receiver_is_told(settles: AwaitNoFindings, alert: Followed, state: str) -> N
 
 
 @then("the always-firing Watchdog alert is active in Alertmanager")
-@then("the alert that always fires is active in Alertmanager")  # former text
 def watchdog_is_active(
     settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, requires: RequirePrerequisite
 ) -> None:
@@ -136,7 +132,6 @@ def _require_rules(requires: RequirePrerequisite, monitoring: Monitoring, severi
 
 
 @then("every warning alert that is routed to a receiver would be sent at some hour of the week")
-@then("every warning that has a route to somebody would be sent at some hour of the week")  # former text
 def warnings_are_sent(
     settles: AwaitNoFindings, monitoring: Monitoring, requires: RequirePrerequisite
 ) -> None:
@@ -149,7 +144,6 @@ def warnings_are_sent(
 
 
 @then("the latest notifications of every Alertmanager integration were delivered")
-@then("the last notifications by every integration were delivered")  # former text
 def notifications_are_delivered(
     settles: AwaitNoFindings, monitoring: Monitoring, unsupported: StopAsUnsupported
 ) -> None:
@@ -166,9 +160,6 @@ def notifications_are_delivered(
 @then(
     "no integration that sent notifications all week has stopped, and none sends at five times its earlier rate"
 )
-@then(
-    "notifications that never paused for a week go on, and none are sent at five times their earlier rate"
-)  # former text
 def notifications_are_steady(
     settles: AwaitNoFindings,
     monitoring: Monitoring,
@@ -219,7 +210,6 @@ def silences_are_narrow(settles: AwaitNoFindings, monitoring: Monitoring, invent
 
 
 @then("the last reload of every Alertmanager succeeded, and each replica sees all its peers")
-@then("the last reload of every Alertmanager succeeded, and each knows the others")  # former text
 def alertmanager_has_reloaded(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
     settles(
         lambda: alertmanager.check_replicas(monitoring.alerts.servers()),

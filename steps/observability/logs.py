@@ -104,9 +104,6 @@ def one_pod_prints_long_lines(printers: LoggingPods, inventory: Planned) -> Prin
         "each of the {count:d} lines reaches the log store in time and exactly once, with its namespace, pod and node"
     )
 )
-@then(
-    parsers.parse("each of the {count:d} lines is found in time and once, with its namespace, pod and node")
-)  # former text
 def lines_are_found(
     settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], printed: Printed, count: int
 ) -> None:
@@ -118,7 +115,6 @@ def lines_are_found(
 
 
 @then("both reach the log store in time and are not truncated")
-@then("both are found in time and whole")  # former text
 def long_lines_are_found(
     settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], printed: Printed
 ) -> None:
@@ -130,7 +126,6 @@ def long_lines_are_found(
 
 
 @then("the log store has lines from every namespace in which a pod has logged in the last hour")
-@then("the store has lines of every namespace in which a pod has printed in the last hour")  # former text
 def namespaces_are_logged(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], api: Api) -> None:
     settles(
         lambda: pipeline().find_missing_namespaces(shipping.list_running_pods(api), time.time()),
@@ -139,7 +134,6 @@ def namespaces_are_logged(settles: AwaitNoFindings, pipeline: Callable[[], Pipel
 
 
 @then("the log store has the latest lines that the kubelets return for the running pods")
-@then("the store has the latest lines that the kubelets have of the running pods")  # former text
 def pods_are_logged(
     settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], api: Api, requires: RequirePrerequisite
 ) -> None:
@@ -154,9 +148,6 @@ def pods_are_logged(
 
 
 @then("no namespace that logged all week has stopped, and none logs at ten times its earlier peak rate")
-@then(
-    "every namespace that never paused for a week still logs, and none logs ten times as much as ever before"
-)  # former text
 def lines_are_steady(
     settles: AwaitNoFindings,
     pipeline: Callable[[], Pipeline],
@@ -179,9 +170,6 @@ def lines_are_steady(
 @then(
     "the log store has the required retention setting, and lines as far back as its age and that retention allow"
 )
-@then(
-    "the log store has the promised retention, a line of last night, and one as old as its retention or its own age"
-)  # former text
 def lines_are_kept(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
     settings = inventory.logs
     settles(
@@ -194,7 +182,6 @@ def lines_are_kept(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], i
 
 
 @then("the projected logs for the retention period fit the log store's size limit and its volume")
-@then("the lines of its retention fit into the log store's size limit and its volume")  # former text
 def lines_fit(
     settles: AwaitNoFindings, monitoring: Monitoring, record: Recorder, unsupported: StopAsUnsupported
 ) -> None:

@@ -40,7 +40,6 @@ def node_jobs(monitoring: Monitoring, inventory: Planned, requires: RequirePrere
 
 
 @then("every node-level scrape job has a target that is up on every node of the inventory")
-@then("every job for nodes has a target on every node of the inventory, which is up")  # former text
 def nodes_are_exported(settles: AwaitNoFindings, monitoring: Monitoring, node_jobs: tuple[str, ...]) -> None:
     jobs, nodes = node_jobs, monitoring.nodes
     settles(
@@ -50,9 +49,6 @@ def nodes_are_exported(settles: AwaitNoFindings, monitoring: Monitoring, node_jo
 
 
 @then("every node-level scrape job stores samples, and every node has CPU, memory, disk and network metrics")
-@then(
-    "every job for nodes stores samples, and every node has its processor, memory, disk and network metrics"
-)  # former text
 def node_series_are_stored(
     settles: AwaitNoFindings, monitoring: Monitoring, node_jobs: tuple[str, ...]
 ) -> None:
@@ -77,9 +73,6 @@ def rules_have_series(
 @then(
     "no pod, scrape job or metric used by an alert has lost its series, and no job's series have grown tenfold"
 )
-@then(
-    "every pod, job and metric of an alert that had series still has them, and no job has ten times as many"
-)  # former text
 def series_are_steady(
     settles: AwaitNoFindings,
     monitoring: Monitoring,
@@ -108,7 +101,6 @@ def monitors_select(settles: AwaitNoFindings, monitoring: Monitoring, api: Api) 
 
 
 @then("every scrape job has a sample from its last three scrape intervals")
-@then("every job has a sample of its last three scrapes")  # former text
 def samples_are_fresh(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
     settles(lambda: prometheus.find_stale_jobs(monitoring.metrics()), "every scrape job has a recent sample")
 
@@ -116,9 +108,6 @@ def samples_are_fresh(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
 @then(
     "Prometheus has the required retention setting, and samples as far back as its age and that retention allow"
 )
-@then(
-    "Prometheus has the promised retention, and a sample as old as its retention or its own age"
-)  # former text
 def samples_are_kept(settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned) -> None:
     required_retention = inventory.metrics.retention
     settles(
@@ -129,7 +118,6 @@ def samples_are_kept(settles: AwaitNoFindings, monitoring: Monitoring, inventory
 
 
 @then("the projected samples for the retention period fit Prometheus' size limit and its volume")
-@then("the samples of its retention fit into Prometheus' size limit and its volume")  # former text
 def samples_fit(settles: AwaitNoFindings, monitoring: Monitoring, record: Recorder) -> None:
     settles(
         lambda: _check_capacity(monitoring, record),

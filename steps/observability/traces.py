@@ -38,7 +38,6 @@ def _send_trace(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Ite
 
 
 @then("the trace store has each span with its parent, name, duration and attribute")
-@then("the store has each span with its parent, name, duration and attribute")  # former text
 def trace_is_whole(
     settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, sent_trace: Trace
 ) -> None:

@@ -104,7 +104,6 @@ def reads_back(
 
 
 @then("an anonymous client cannot read the event")
-@then("a stranger does not get it")  # former text
 def stranger_is_refused(inventory: Planned, internet: Vantage, record: Recorder, event: Event) -> None:
     page = record(
         "the events, without a login", LoginSession(internet, inventory.public_roots).get(event.url), internet

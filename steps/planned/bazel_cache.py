@@ -57,9 +57,6 @@ def _collect_statuses(responses: CacheResponses) -> set[int | None]:
 
 
 @when("a client on the public internet stores a file and a Bazel action result", target_fixture="entries")
-@when(
-    "a client on the public internet stores a file and the result of an action", target_fixture="entries"
-)  # former text
 def client_stores(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
     entries, answers = remote_cache.store(internet)
     record("the answers to the client", answers, internet)
@@ -80,9 +77,6 @@ def _require_responses(subject: str, vantage: Vantage, responses: CacheResponses
     "an anonymous client on the public internet sends a file and a Bazel action result",
     target_fixture="entries",
 )
-@when(
-    "a stranger on the public internet sends a file and the result of an action", target_fixture="entries"
-)  # former text
 def stranger_sends(internet: Vantage, record: Recorder, remote_cache: Cache) -> Entries:
     entries, answers = remote_cache.store(internet, stranger=True)
     record(
@@ -94,7 +88,6 @@ def stranger_sends(internet: Vantage, record: Recorder, remote_cache: Cache) -> 
 
 
 @then("the operator's workstation reads both from the cache")
-@then("the operator's workstation gets both")  # former text
 def another_gets(workstation: Vantage, record: Recorder, remote_cache: Cache, entries: Entries) -> None:
     answers = record("the entries", remote_cache.fetch(workstation, entries))
     failures = [

@@ -69,9 +69,6 @@ def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> N
 
 
 @when("an Ingress is created in the zone that is updated directly at the VPS", target_fixture="new_name")
-@when(
-    "an Ingress is created in the zone that is written at the VPS", target_fixture="new_name"
-)  # former text
 def name_at_vps(create_name: CreateHostname, inventory: Planned) -> NewHostname:
     return create_name(str(inventory.dns.direct_zone), inventory.address_of("vps"), 0.0)
 
@@ -79,9 +76,6 @@ def name_at_vps(create_name: CreateHostname, inventory: Planned) -> NewHostname:
 @when(
     "an Ingress is created in the zone that is hosted at the parent's DNS provider", target_fixture="new_name"
 )
-@when(
-    "an Ingress is created in the zone that is written at the provider", target_fixture="new_name"
-)  # former text
 def name_at_provider(create_name: CreateHostname, inventory: Planned) -> NewHostname:
     return create_name(str(inventory.dns.hosted_zone), str(inventory.dns.parent_server), 0.0)
 
@@ -116,7 +110,6 @@ def _require_short_refresh(
 
 
 @then("a public resolver returns the VPS' address for its hostname in time")
-@then("its name is public in time")  # former text
 def name_is_public(
     eventually: Wait, internet: Vantage, inventory: Planned, timeouts: TimeoutsByName, new_name: NewHostname
 ) -> None:

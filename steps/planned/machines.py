@@ -44,7 +44,6 @@ def gvisor_class(api: Api, record: Recorder) -> str:
 
 
 @when("a pod with this RuntimeClass runs", target_fixture="sandboxed")
-@when("a pod of this class runs", target_fixture="sandboxed")  # former text
 def pod_runs(api: Api, scratch: Scratch, pod_image: str, eventually: Wait, runtime_class: str) -> Pod:
     scratch.apply("sandboxed.yaml", name=NAME, image=pod_image, runtime_class=runtime_class)
     with blaming(NOT_SANDBOXED, Ref("RuntimeClass", "", runtime_class)):
@@ -57,7 +56,6 @@ def pod_runs(api: Api, scratch: Scratch, pod_image: str, eventually: Wait, runti
 
 
 @then("the pod reports a different kernel release than its node")
-@then("its kernel is not that of its node")  # former text
 def other_kernel(
     api: Api, in_pod: GetPodVantage, record: Recorder, sandboxed: Pod, runtime_class: str
 ) -> None:

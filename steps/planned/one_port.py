@@ -36,7 +36,6 @@ def runs_headscale(vps: Vantage, record: Recorder) -> None:
 
 
 @then("Headscale answers on port 443 of the VPS, at one of the VPS' own hostnames")
-@then("on port 443 of the VPS, one of its own names is Headscale's")  # former text
 def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -> None:
     address = inventory.address_of("vps")
     responses = record(
@@ -60,7 +59,6 @@ def _request_keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict
 
 
 @then("the test website answers the public internet on the same port")
-@then("the test website answers the public internet there too")  # former text
 def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
     host, at_vps = inventory.host_of("test-app"), Pinned(internet, inventory.address_of("vps"))
     answer = record(f"https://{host}", request_https(at_vps, host, acme.chosen.roots), internet)

@@ -41,10 +41,6 @@ ImagesByPod = dict[str, Image]
     "one image from each of several upstream registries, which neither the cache nor a node has",
     target_fixture="images",
 )
-@given(
-    "several upstream registries, and of each an image that neither the cache nor a node has",
-    target_fixture="images",
-)  # former text
 def unseen_images(inventory: Planned, api: Api, cache: RegistryCache, record: Recorder) -> list[Image]:
     with blaming(NOT_YET_BUILT, CLUSTER):
         assert len(inventory.registry.mirrored) > 1, "registry.mirrored names only one registry"

@@ -60,7 +60,6 @@ def copy_with_hooks(operator: CheckoutTools, written: Repository, empty_folder: 
 
 
 @given("the hooks accept a commit of two Kustomizations, each with a ConfigMap of its own")
-@given("they accept a commit of two Kustomizations, each with a ConfigMap of its own")  # former text
 def harmless_commit(copy: ScratchCheckout, record: Recorder) -> None:
     if not (commit := record("the harmless commit", copy.add_two(), REPOSITORY_VANTAGE)).accepted:
         raise CannotObserve(
@@ -97,13 +96,11 @@ def tailnet_has_keys(operator: CheckoutTools, record: Recorder) -> int:
 
 
 @when("the operator runs the Terraform plan again", target_fixture="made")
-@when("the operator plans again", target_fixture="made")  # former text
 def operator_plans(operator: CheckoutTools, record: Recorder) -> Blocks:
     return record("what the plan would create or read", operator.plan())
 
 
 @then("the tailnet has no new key")
-@then("the tailnet has no further key")  # former text
 def no_further_key(operator: CheckoutTools, record: Recorder, keys_before: int) -> None:
     key_count = record("the lines in the list of keys after the plan", operator.keys())
     with blaming(KEY_MADE_AGAIN, REPOSITORY):
@@ -111,7 +108,6 @@ def no_further_key(operator: CheckoutTools, record: Recorder, keys_before: int) 
 
 
 @then("applying the plan would create no key")
-@then("the plan would create none")  # former text
 def keys_on_demand(makers: Blocks, made: Blocks) -> None:
     """Assert that no block that the plan would create or read (`made`) is a key-creating block (`makers`)."""
     keys = [address for address, block in made.items() if block in makers.values()]

@@ -66,9 +66,6 @@ def no_generator(api: Api, record: Recorder, synced: tuple[ExternalSecret, ...])
 @then(
     "they provide every Secret, except certificates, SealedSecrets and those from the bootstrap or an operator"
 )
-@then(
-    "they provide every Secret that is not a certificate, sealed, or from the bootstrap or an operator"
-)  # former text
 def no_secret_beside_vault(
     api: Api, record: Recorder, inventory: Planned, synced: tuple[ExternalSecret, ...]
 ) -> None:

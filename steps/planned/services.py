@@ -24,7 +24,6 @@ scenarios("planned/services.feature")
 
 
 @then(parsers.parse("inside its pod {service} returns a response that identifies the product"))
-@then(parsers.parse("inside its pod {service} answers as itself"))  # former text
 def service_answers(
     api: Api, inventory: Planned, record: Recorder, running: tuple[Running, ...], service: str
 ) -> None:

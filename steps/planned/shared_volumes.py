@@ -46,7 +46,6 @@ def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Planned) 
 
 
 @when("pods on two workers mount the same volume of this StorageClass", target_fixture="sharers")
-@when("pods on two workers mount one volume of it", target_fixture="sharers")  # former text
 def pods_mount_volume(
     scratch: Scratch,
     api: Api,

@@ -87,7 +87,6 @@ def pod_is_killed(kill_pod: KillPod, running: tuple[Running, ...], shared_folder
 
 
 @then("Syncthing's new pod has the shared folder in time")
-@then("its next pod knows the folder in time")  # former text
 def knows_folder(
     eventually: Wait, running: tuple[Running, ...], shared_folders: Folders, shared_folder: SharedFolder
 ) -> None:

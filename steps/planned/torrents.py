@@ -76,7 +76,6 @@ def _get_container(in_pod: GetPodVantage, pod: Running) -> Vantage:
 
 
 @when("qBittorrent is given a torrent whose tracker and seed are on the internet", target_fixture="swarm")
-@when("it gets a torrent whose tracker and seed are on the internet", target_fixture="swarm")  # former text
 def gets_torrent(new_torrent: Callable[[], Swarm]) -> Swarm:
     return new_torrent()
 
@@ -105,7 +104,6 @@ def download_completes(eventually: Wait, running: tuple[Running, ...], swarm: Sw
 
 
 @then("neither the tracker nor the seed has seen the public IP address that other pods use")
-@then("neither tracker nor seed has seen the address of the other pods")  # former text
 def home_is_hidden(
     inventory: Planned,
     pod_on: GetNodeVantage,
@@ -138,7 +136,6 @@ def leaving(
 
 
 @then("qBittorrent's container reaches the tracker, and resolves a public name")
-@then("its container reaches the tracker, and resolves a public name")  # former text
 def all_leaves(running: tuple[Running, ...], leaving: ProbeEgress) -> None:
     traffic = leaving("")
     with blaming(UNEXPECTED_ANSWER, _get_pod_ref(running)):
@@ -146,13 +143,11 @@ def all_leaves(running: tuple[Running, ...], leaving: ProbeEgress) -> None:
 
 
 @when("its VPN tunnel is interrupted", target_fixture="tunnel")
-@when("its tunnel is cut", target_fixture="tunnel")  # former text
 def tunnel_is_cut(cuts: VpnOutages, running: tuple[Running, ...], swarm: Swarm) -> str:
     return cuts.make(running[0], swarm.address)
 
 
 @then("qBittorrent's container can neither reach the tracker nor look up a public name")
-@then("its container does neither")  # former text
 def nothing_leaves(running: tuple[Running, ...], leaving: ProbeEgress, tunnel: str) -> None:
     traffic = leaving(tunnel)
     with blaming(TUNNEL_BYPASSED, _get_pod_ref(running)):

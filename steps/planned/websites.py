@@ -55,7 +55,6 @@ def _is_same_certificate(inside: object, outside: object) -> bool:
 
 
 @when("a commit adds an HTML comment to the website's front page", target_fixture="comment")
-@when("a commit adds a comment to its front page", target_fixture="comment")  # former text
 def comment_is_committed(inventory: Planned, edit_file: EditFile, scratch: Scratch) -> Iterator[str]:
     _replace_test_comment(comment := f"<!-- clusterspec {scratch.host_label} -->\n", inventory, edit_file)
     yield comment.strip()
@@ -137,7 +136,6 @@ def _deploy_application(
 
 
 @when("a commit adds the platform's HTTPS component to the application's kustomization, in one line")
-@when("a commit adds the line with the platform's component to its kustomization")  # former text
 def line_is_committed(inventory: Planned, git_branch: GitBranch, application: Application) -> None:
     git_branch.push(
         {**application.files, **_render_kustomization(f"components: [../{inventory.gitops.https_component}]")}

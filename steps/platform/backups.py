@@ -91,7 +91,6 @@ def require_local_volume(api: Api, unsupported: StopAsUnsupported, job: CronJobN
 
 
 @then(parsers.parse("that node has a non-empty snapshot from the last {hours:d} hours"))
-@then(parsers.parse("its node has a non-empty snapshot of the last {hours:d} hours"))  # former text
 def snapshot_is_there(
     api: Api, at_node: GetNodeVantage, record: Recorder, job: CronJobName, cron_job: CronJob, hours: int
 ) -> None:

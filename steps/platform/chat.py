@@ -78,7 +78,6 @@ def alias_resolves(chat: Chat, record: Recorder) -> None:
 
 
 @then("the other user can neither read nor join the room")
-@then("can neither read nor join it")  # former text
 def guest_is_kept_out(chat: Chat) -> None:
     no_findings(chat.guest.check_access_control(chat.room))
 

@@ -110,7 +110,6 @@ def power_is_cut(
 
 
 @then(parsers.parse("these services have new, ready pods in time: {services}"))
-@then(parsers.parse("these have new, ready pods in time: {services}"))  # former text
 def services_start(
     cold: ColdStart,
     namespaces_of: NamespacesOf,

@@ -54,7 +54,6 @@ def _list_dependencies(needs: Needs, namespace: str, source_namespace: str) -> l
 
 
 @then("the dependencies form no cycle")
-@then("no dependency leads back to itself")  # former text
 def dependencies_have_no_cycle(needs: Needs) -> None:
     require_any("workload with a dependency", needs.of)
     with blaming(DEPENDENCY_CYCLE, next(map(Ref.read, needs.cycle), CLUSTER)):

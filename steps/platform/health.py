@@ -19,7 +19,6 @@ def references_resolve(unhealthy: RunHealthCheck) -> None:
 
 
 @then("no CronJob's latest Job has failed, and every CronJob starts its Jobs")
-@then("no last Job has failed, and every CronJob starts its Jobs")  # former text
 def jobs_have_succeeded(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("jobs"))
 

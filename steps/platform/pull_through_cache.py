@@ -37,7 +37,6 @@ def cache_has_image(eventually: Wait, cache: RegistryCache, image: Image) -> Non
 
 
 @then("every node has a mirror for each mirrored registry in the inventory", target_fixture="found")
-@then("every node has a mirror for each planned registry", target_fixture="found")  # former text
 def nodes_have_mirrors(inventory: Planned, at_node: GetNodeVantage, record: Recorder) -> Mirrors:
     node_mirrors = record(
         "the mirrors",

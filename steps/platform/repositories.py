@@ -91,7 +91,6 @@ def user_edits(pushed: PushedRepository) -> None:
 
 
 @then("neither an anonymous client nor another user can read the repository")
-@then("neither a visitor nor another user gets the repository")  # former text
 def repository_is_closed(
     pushed: PushedRepository, relying_party: GetSsoApplication, people: SsoUsers, sign_in: SignIn
 ) -> None:

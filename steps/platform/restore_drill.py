@@ -135,7 +135,6 @@ def _wait_for_server(
 
 
 @then("the new etcd is at the snapshot's revision")
-@then("it is at the snapshot's revision")  # former text
 def etcd_is_at_revision(restored: RestoreServer, eventually: Wait, record: Recorder) -> None:
     revision = backups.etcd_snapshot_revision(restored.place, restored.snapshot)
     with blaming(SNAPSHOT_NOT_RESTORED, ETCD):
@@ -150,7 +149,6 @@ def etcd_is_at_revision(restored: RestoreServer, eventually: Wait, record: Recor
 
 
 @then("the new etcd has the ConfigMap as it was before the change")
-@then("it has the original ConfigMap")  # former text
 def etcd_has_config_map(restored: RestoreServer, scratch: Scratch, record: Recorder) -> None:
     key = f"/registry/configmaps/{scratch.namespace}/{NAME}"
     stored_value = record(
@@ -164,7 +162,6 @@ def etcd_has_config_map(restored: RestoreServer, scratch: Scratch, record: Recor
 
 
 @then("the new Vault server is unsealed")
-@then("it is unsealed")  # former text
 def vault_is_unsealed(vault_drill: VaultRestoreTest, restored: RestoreServer, eventually: Wait) -> None:
     with blaming(SNAPSHOT_NOT_RESTORED, VAULT):
         eventually(
@@ -176,7 +173,6 @@ def vault_is_unsealed(vault_drill: VaultRestoreTest, restored: RestoreServer, ev
 
 
 @then("the new Vault server has the secret as it was before the change")
-@then("it has the original secret")  # former text
 def vault_has_secret(
     vault_drill: VaultRestoreTest, restored: RestoreServer, scratch_kv: ScratchKv, eventually: Wait
 ) -> None:

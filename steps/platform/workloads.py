@@ -28,7 +28,6 @@ def workloads_are_available(
 
 
 @then("every pod runs the current revision of its workload")
-@then("every pod has the latest version of its workload")  # former text
 def rollouts_are_finished(
     eventually: Wait, unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, record: Recorder
 ) -> None:
@@ -55,7 +54,6 @@ def nothing_is_paused(unhealthy: RunHealthCheck, judged_objects: GetHealthSnapsh
 
 
 @then("every Deployment and StatefulSet has replicas, except the idle workloads in the inventory")
-@then("every Deployment and StatefulSet has replicas, except the planned ones")  # former text
 def workloads_have_replicas(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("replicas"))
 

@@ -68,7 +68,6 @@ def ending(inventory: Planned, record: Recorder) -> CheckExpiries:
 
 
 @then("no node, volume or container is about to run out of space, inodes, processes or memory")
-@then("no node, volume or container runs out of space, inodes, processes or memory")  # former text
 def space_is_left(
     api: Api, at_node: GetNodeVantage, away: OfflineNodes, some: RequireSome, running_out: CheckCapacity
 ) -> None:
@@ -91,7 +90,6 @@ def _measure_usage(api: Api, at_node: GetNodeVantage, offline_nodes: OfflineNode
 
 
 @then("no ResourceQuota is exhausted or about to be")
-@then("no ResourceQuota runs out")  # former text
 def quotas_are_left(
     unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, running_out: CheckCapacity
 ) -> None:
@@ -113,9 +111,6 @@ def _drop_reported(findings: Iterable[Finding], snapshot: Snapshot) -> list[Find
 @then(
     "no node is near its pod limit, no IP range or pool is out of addresses, and no ConfigMap is near 1 MiB"
 )
-@then(
-    "no node is near its pod limit, no range or pool is out of addresses, and no ConfigMap is near 1 MiB"
-)  # former text
 def addresses_are_left(
     unhealthy: RunHealthCheck,
     judged_objects: GetHealthSnapshot,
@@ -132,7 +127,6 @@ def addresses_are_left(
 
 
 @then("no etcd member is about to reach its database size quota")
-@then("no member of etcd runs out of its quota")  # former text
 def etcd_has_space(
     workstation: Vantage,
     inventory: Planned,
@@ -147,9 +141,6 @@ def etcd_has_space(
 @then(
     "every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the number of days in the inventory"
 )
-@then(
-    "every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the planned days"
-)  # former text
 def stored_credentials_last(api: Api, inventory: Planned, some: RequireSome, ending: CheckExpiries) -> None:
     objects = snapshots.take_snapshot(api, *credentials.KINDS)
     window, rotated = timedelta(days=inventory.cluster.days_left), _find_operator_rotated(objects, inventory)
@@ -169,7 +160,6 @@ def _find_operator_rotated(objects: Objects, inventory: Planned) -> set[str]:
 
 
 @then("every Vault token in a Secret is valid, and remains valid for the number of days in the inventory")
-@then("every Vault token in a Secret is valid, and stays so for the planned days")  # former text
 def vault_tokens_last(api: Api, products: AdminApis, ending: CheckExpiries, unaccepted: DropAccepted) -> None:
     expiries, invalid_tokens = credentials.look_up_vault_tokens(api, products.vault())
     no_findings(unaccepted([*invalid_tokens, *ending(expiries)]))
@@ -181,11 +171,6 @@ def vault_tokens_last(api: Api, products: AdminApis, ending: CheckExpiries, unac
         "within the number of days in the inventory"
     )
 )
-@then(
-    parsers.re(
-        "nothing in (?P<source>Vault|the identity provider|the applications) expires within the planned days"
-    )
-)  # former text
 def nothing_ends(source: str, products: AdminApis, ending: CheckExpiries, unaccepted: DropAccepted) -> None:
     """Check the expiry dates of the credentials in `source`, which `products.ends` lists."""
     no_findings(unaccepted(ending(products.ends(source))))

@@ -26,13 +26,11 @@ scenarios("risks/data.feature")
 
 
 @then("every backup is recent, its source and destination exist, and no data has lost its scheduled backup")
-@then("every backup is recent, has its source and its destination, and none is gone")  # former text
 def backups_work(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("backups"))
 
 
 @then("every container has its PVCs mounted, and each mount is writable unless it is declared read-only")
-@then("every container has the volume of its claim, and can write to it unless it asks not to")  # former text
 def claims_are_mounted(
     api: Api,
     at_node: GetNodeVantage,
@@ -56,7 +54,6 @@ def _read_mounts(api: Api, at_node: GetNodeVantage, offline_nodes: OfflineNodes)
 
 
 @then("no LVM thin pool and no Longhorn disk is nearly full")
-@then("no thin pool of LVM and no disk of Longhorn is nearly full")  # former text
 def pools_have_room(
     pool_levels: list[Level], inventory: Planned, record: Recorder, unaccepted: DropAccepted
 ) -> None:

@@ -90,21 +90,16 @@ def internals_are_private(
 
 
 @then("no RBAC binding lets an anonymous client read objects, or any pod change objects or read Secrets")
-@then(
-    "no binding lets an anonymous client see objects, or any pod change objects or read Secrets"
-)  # former text
 def nothing_is_granted_to_all(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("grants"))
 
 
 @then("only Flux and kube-system pods have cluster-admin permissions")
-@then("only pods of Flux and of kube-system have the rights of cluster-admin")  # former text
 def no_pod_administers(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("administrators"))
 
 
 @then("no Vault role admits every account, and the default policy grants access to no secret")
-@then("no role of Vault admits every account, and its default policy opens no secret")  # former text
 def vault_roles_are_bound(products: AdminApis, record: Recorder, unaccepted: DropAccepted) -> None:
     reader = products.vault()
     require_any("auth method", record("the auth methods", list(reader.mounts("sys/auth"))))

@@ -21,9 +21,6 @@ def evictions_are_safe(unhealthy: RunHealthCheck) -> None:
 @then(
     "every pod that a drain would evict could be scheduled on another node, and the objects that it needs exist"
 )
-@then(
-    "every such pod could be scheduled on another node, and the objects that it refers to exist"
-)  # former text
 def moved_pods_start(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("comeback"))
 
@@ -34,7 +31,6 @@ def moved_pods_are_admitted(unhealthy: RunHealthCheck) -> None:
 
 
 @then("no Longhorn volume and no Ceph cluster is degraded")
-@then("no volume of Longhorn and no cluster of Ceph is degraded")  # former text
 def storage_is_whole(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("redundancy"))
 

@@ -45,15 +45,11 @@ def next_pods(api: Api, record: Recorder, some: RequireSome) -> Templates:
 
 
 @then("every object other than a Secret that a pod template refers to exists")
-@then(
-    "every ConfigMap, key, account, claim, class and Service that a pod template names exists"
-)  # former text
 def objects_exist(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("next-pods"))
 
 
 @then("every Secret and Secret key that a pod template refers to exists")
-@then("every Secret and key that a pod template names exists")  # former text
 def secrets_exist(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("next-secrets"))
 
@@ -64,15 +60,11 @@ def pods_find_nodes(unhealthy: RunHealthCheck) -> None:
 
 
 @then("no fail-closed admission webhook intercepts the creation of its own pods")
-@then("no webhook that fails closed must admit its own pods")  # former text
 def webhooks_can_restart(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("webhooks"))
 
 
 @then("no node has all or a majority of a workload's replicas, and the other nodes have room for its pods")
-@then(
-    "no node has all replicas or the majority of a workload, and the other nodes have room for its pods"
-)  # former text
 def one_node_is_dispensable(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("spreading"))
 
@@ -127,9 +119,6 @@ def judged_pulls(
 
 
 @then("every image in a pod template is available from its registry, with the workload's pull secrets")
-@then(
-    "the registry of every image of a pod template serves it, with the workload's pull secrets"
-)  # former text
 def images_are_pullable(
     api: Api,
     next_pods: Templates,
@@ -142,7 +131,6 @@ def images_are_pullable(
 
 
 @then("every image of a ready pod that a drain would evict is available from its registry")
-@then("the registry of every image of a ready pod that a drain moves serves it")  # former text
 def moved_images_are_pullable(
     api: Api,
     next_pods: Templates,
@@ -160,7 +148,6 @@ def _has_ready_pods(template: Template) -> bool:
 
 
 @then("every container has the current values of its Secrets and ConfigMaps")
-@then("every container has the present values of its Secrets and ConfigMaps")  # former text
 def values_are_tried(
     api: Api,
     next_pods: Templates,
@@ -194,7 +181,6 @@ def passwords_open(
 
 
 @then("the stored unseal keys decrypt a sample that Vault's seal has encrypted")
-@then("the stored unseal keys decrypt what Vault's seal encrypts")  # former text
 def keys_unseal(
     administered_vault: VaultServers,
     api: Api,
@@ -248,9 +234,6 @@ def surroundings(
 @then(
     "every issuer has its Secrets, a valid ACME account, a solver that may write records, and CAA records that allow it"
 )
-@then(
-    "every issuer has its Secrets, a valid account, a solver that may write its records, and CAA records that allow it"
-)  # former text
 def renewals_are_possible(
     api: Api,
     surroundings: renewal.Surroundings,
@@ -264,6 +247,5 @@ def renewals_are_possible(
 
 
 @then("every certificate of cert-manager that is in use belongs to exactly one Certificate resource")
-@then("every certificate of cert-manager that is in use has one Certificate")  # former text
 def certificates_are_renewed(unhealthy: RunHealthCheck) -> None:
     no_findings(unhealthy("renewal"))

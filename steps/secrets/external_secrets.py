@@ -93,7 +93,6 @@ def targets_exist(api: Api, record: Recorder) -> Targets:
 
 
 @then("on the reference platform, none of these Secrets has an empty value")
-@then("on the roadmap's platform, none of these has an empty value")  # former text
 def targets_are_complete(targets: Targets, inventory: Planned) -> None:
     if inventory.conventions:
         incomplete = {name: str(target) for name, target in targets.items() if not _is_complete(target)}
@@ -151,7 +150,6 @@ def secrets_match_vault(api: Api, administered_vault: VaultServers, eventually: 
 
 
 @then("no Secret of a relying party was skipped because Vault changed after its last refresh")
-@then("the comparison includes every relying party with a Secret from Vault")  # former text
 def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> None:
     parties = inventory.relying_parties.keys() & inventory.services.keys()
     skipped = comparison.skipped({inventory.services[name].namespace for name in parties})

@@ -147,7 +147,6 @@ def _read_keys(
 
 
 @then("on the reference platform, none of these Secrets has any other key")
-@then("on the roadmap's platform, none has any other key")  # former text
 def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Planned) -> None:
     if inventory.conventions:
         with blaming(SEALED_SECRET_NOT_SYNCED, subjects.first_name_ref("SealedSecret", further_keys)):
@@ -183,7 +182,6 @@ def is_decrypted(api: Api, scratch: Scratch, eventually: Wait) -> None:
 
 
 @then(parsers.parse('the SealedSecret is not Synced, with the message "{reason}"'))
-@then(parsers.parse('its status is "{reason}"'))  # former text
 def is_not_decrypted(api: Api, scratch: Scratch, eventually: Wait, reason: str) -> None:
     with blaming(WRONG_SEAL_NOT_REFUSED, Ref("SealedSecret", scratch.namespace, NAME)):
         eventually(

@@ -229,7 +229,6 @@ def _is_unsealed_replacement(pod: Pod, server: object, *, old_pod: Pod) -> bool:
 
 
 @then("that server is sealed or no longer the leader, and no other server is sealed")
-@then("only that server is sealed, or has unsealed itself")  # former text
 def only_it_is_sealed(
     administered_vault: VaultServers, eventually: Wait, disturbed: StateBeforeFault
 ) -> None:

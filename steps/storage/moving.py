@@ -101,9 +101,6 @@ def keepers(
 
 
 @given("a pod has written a file to a volume that is not local to its node", target_fixture="first")
-@given(
-    "a pod has written a file to a volume that is not the disk of its node", target_fixture="first"
-)  # former text
 def first_pod_writes(
     keepers: VolumePods, scratch: Scratch, in_pod: GetPodVantage, unsupported: StopAsUnsupported
 ) -> Pod:

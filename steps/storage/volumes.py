@@ -95,7 +95,6 @@ def own_claim(
 
 
 @then("the StorageClass in the inventory is the only default", target_fixture="default")
-@then("the planned StorageClass is the only default", target_fixture="default")  # former text
 def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> storage.StorageClass:
     defaults = [
         storage_class
@@ -119,7 +118,6 @@ def _describe_defaults(defaults: list[storage.StorageClass], expected: str) -> s
 
 
 @then("on the reference platform, its volumes have the reclaim policy Retain")
-@then("on the roadmap's platform, its volumes have the reclaim policy Retain")  # former text
 def volumes_are_retained(
     api: Api, inventory: Planned, default: storage.StorageClass, record: Recorder
 ) -> None:
@@ -165,7 +163,6 @@ def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Require
 
 
 @then("on the reference platform, every PersistentVolume of the StorageClass in the inventory is RWO")
-@then("on the roadmap's platform, every PersistentVolume of the planned StorageClass is RWO")  # former text
 def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
     if inventory.conventions:
         volumes = record("the volumes", _list_class_volumes(api, inventory.storage.class_name))
@@ -237,7 +234,6 @@ def read_file(in_pod: GetPodVantage, scratch: Scratch, record: Recorder) -> None
 
 
 @when("the pod and the PersistentVolumeClaim are deleted", target_fixture="volume")
-@when("the pod and the claim are deleted", target_fixture="volume")  # former text
 def delete_claim(scratch: Scratch, own_claim: ScratchPvc) -> str:
     """Delete the pod and the PVC, and return the name of the PersistentVolume that was bound to the PVC."""
     pvc = own_claim.read()
@@ -261,7 +257,6 @@ def volume_is_retained(eventually: Wait, api: Api, volume: str) -> None:
 
 
 @then("no PersistentVolumeClaim is Terminating while a pod still uses it")
-@then("no PersistentVolumeClaim waits for its pod to end, to be deleted")  # former text
 def claims_are_not_deleted(
     unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, record: Recorder
 ) -> None:

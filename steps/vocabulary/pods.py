@@ -69,12 +69,6 @@ def start_greeters(scratch: Scratch, api: Api, pod_image: str, eventually: Wait)
 
 
 @given("an echo pod runs on every node of the inventory", target_fixture="greeters")
-@given(
-    "a pod that says its own name runs on every node of the inventory", target_fixture="greeters"
-)  # former text
 @when("an echo pod is started on every node of the inventory", target_fixture="greeters")
-@when(
-    "a pod that says its own name is started on every node of the inventory", target_fixture="greeters"
-)  # former text
 def greeters_everywhere(start_greeters: StartEchoPods, inventory: Planned) -> EchoPods:
     return start_greeters([node.name for node in inventory.nodes])

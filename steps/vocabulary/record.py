@@ -83,9 +83,3 @@ def record(observed: AddObservation) -> Recorder:
         return value
 
     return record_value
-
-
-@pytest.fixture
-def seen(record: Recorder) -> Recorder:
-    """The former name of ``record``."""
-    return record

@@ -9,7 +9,8 @@ from clusterspec.probes.findings import Finding
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.steps.vocabulary.record import no_findings
 
-LEAK = Finding("Kettle kitchen/old", "Leaks", "the floor is wet", "Dry it: `mop kitchen`", warning={warning})
+LEAK = Finding("Kettle kitchen/old", "Leaks", "the floor is wet", "Dry it: `mop kitchen`",
+    level="warning" if {warning} else "problem")
 """
 BODIES = {
     "at once": "no_findings([LEAK])",

@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.reports.__main__ import main
+from clusterspec.cli import main
 from tests.collection.conftest import FEATURE, STEPS, Suite
 from tests.collection.test_runs import EXISTING
 
@@ -68,7 +68,7 @@ def test_python_without_assertions_is_refused(pots: Suite, monkeypatch: pytest.M
 def test_require_finished_detects_a_process_that_exited_early(suite: Suite, place: str) -> None:
     suite.add("water/kettle")
     assert suite.run().ret == 0
-    assert main([str(suite.root / OUT), "--require-finished"]) == 0
+    assert main(["report", str(suite.root / OUT), "--require-finished"]) == 0
     left = "import os; os._exit(0)"
     if place == "module":
         suite.add("water/kettle", steps=f"{left}\n{STEPS}")
@@ -77,7 +77,7 @@ def test_require_finished_detects_a_process_that_exited_early(suite: Suite, plac
     else:
         suite.write("inventories/lab.toml", EXISTING)
     assert suite.run_alone("--trouble", "exits" if place == "attaching" else "").ret == 0
-    assert main([str(suite.root / OUT), "--require-finished"]) == 1
+    assert main(["report", str(suite.root / OUT), "--require-finished"]) == 1
     if place != "module":
         assert suite.results()["verdict"] != "pass", "the newest page is not the last green one"
 

@@ -236,7 +236,7 @@ def unseen(kettle):
 
 @then("it waits")
 def waits(kettle, eventually):
-    eventually(fact, lambda seen: False, expected=f"no {{KNOWN['password']}}", patience="quick")
+    eventually(fact, lambda seen: False, expected=f"no {{KNOWN['password']}}", timeouts="quick")
 """
 ENDS = ("it leaks", "it breaks", "it is not seen", "it waits")
 SCENARIOS = "".join(
@@ -358,8 +358,8 @@ def test_no_secret_is_in_the_files_or_output_of_a_run(suite: Suite, workers: tup
     assert all("[redacted: " in each["reason"] for each in record["scenarios"][:3]), record["scenarios"]
     facts = [each["fact"] for step in record["scenarios"][0]["steps"] for each in step["observations"]]
     assert [each["type"] for each in facts[-1][:3]] == [
-        "probes.http.Response",
-        *["probes.outcomes.Malformed"] * 2,
+        "Response",
+        *["Malformed"] * 2,
     ]
     assert record["scenarios"][3]["steps"][-1]["fact"] == facts[-1]
     names = [each["name"] for step in record["scenarios"][0]["steps"] for each in step["attachments"]]

@@ -85,14 +85,14 @@ def test_shards_are_merged_into_one_nightly_result(tmp_path: Path) -> None:
     inventory.with_suffix(".pins").write_text(f"{nights.PINS}\n[disruptive]\nwater-spilt-3: run\n")
     (tmp_path / "generation").write_text("the lab runs")
 
-    parts = [nights.night(tmp_path, "--tier=all", f"--shard={each}/2@a") for each in (1, 2)]
+    parts = [nights.night(tmp_path, "--profile=all", f"--shard={each}/2@a") for each in (1, 2)]
     assert [each.stdout.splitlines()[-1] for each in parts] == [
         "Shard 1 of 2 is green",
         "Shard 2 of 2 is green",
     ], [each.stdout + each.stderr for each in parts]
     folder = tmp_path / "reports/out"
     assert not (folder / "results.json").exists(), "there is no report before the end of the night"
-    done = nights.night(tmp_path, "--tier=all", "--shard=0/2@a")
+    done = nights.night(tmp_path, "--profile=all", "--shard=0/2@a")
     assert done.returncode == 0, done.stdout + done.stderr
     assert done.stdout.endswith("scenarios: 3 pass\ninjected fault: kettle_cold\n")
 

@@ -16,7 +16,7 @@ from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
 WAIT = STEPS.replace(
-    HOT, 'eventually(lambda: 20, lambda seen: seen > 90, expected="hot water", patience="slow")'
+    HOT, 'eventually(lambda: 20, lambda seen: seen > 90, expected="hot water", timeouts="slow")'
 ).replace("def hot(kettle)", "def hot(kettle, eventually)")
 EXISTING = (
     INVENTORY.replace('provider = "lab"', 'provider = "existing"\nkubeconfig = "admin"').replace(

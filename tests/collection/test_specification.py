@@ -167,8 +167,8 @@ def sections(text: str) -> list[tuple[str, str]]:
 
 def test_a_then_step_may_use_a_checking_helper_instead_of_assert(suite: Suite) -> None:
     bodies = {
-        "eventually": 'eventually(lambda: 1, bool, expected="one", patience="quick")',
-        "holds": 'holds(lambda: 1, bool, expected="one", patience="quick")',
+        "eventually": 'eventually(lambda: 1, bool, expected="one", timeouts="quick")',
+        "holds": 'holds(lambda: 1, bool, expected="one", timeouts="quick")',
         "findings": "no_findings([])",
         "raises": "with pytest.raises(KeyError):\n        kettle[1]",
     }

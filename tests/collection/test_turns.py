@@ -74,7 +74,7 @@ def in_hand(name, row, held):
 
 @then(parsers.parse("no other has {name}"))
 def alone(name, held, holds):
-    holds(lambda: held[-1], lambda last: last == name, expected="it is ours", patience=SHORT)
+    holds(lambda: held[-1], lambda last: last == name, expected="it is ours", timeouts=SHORT)
 """
 MEETING = """\
 from pathlib import Path
@@ -91,7 +91,7 @@ def here(name):
 
 @then(parsers.parse("{name} comes"))
 def comes(name, eventually):
-    seen = eventually(Path(name).exists, bool, expected="the other", patience="slow")
+    seen = eventually(Path(name).exists, bool, expected="the other", timeouts="slow")
     assert seen
 """
 MEET = """\

@@ -12,7 +12,7 @@ from tests.collection.conftest import FEATURE, STEPS, Suite
 HOT = 'assert kettle["degrees"] > 90'
 KETTLE = 'return {"degrees": 100}'
 UNSEEN = 'raise CannotObserve("the kettle", "the kitchen", "it is dark")'
-WAIT = 'eventually(lambda: 20, lambda seen: seen > 90, expected="hot water", patience="quick")'
+WAIT = 'eventually(lambda: 20, lambda seen: seen > 90, expected="hot water", timeouts="quick")'
 MESS = '@pytest.fixture\ndef mess(target):\n    yield\n    raise OSError("stuck")\n\n\n'
 IMPORTS = "import pytest\nfrom probes.outcomes import CannotObserve\n"
 
@@ -217,7 +217,7 @@ def test_evidence_for_a_failed_scenario_is_recorded(suite: Suite) -> None:
     # Both sides of a wait; and where our own code broke.
     step = found["never_happens"]["steps"][1]
     assert (step["expected"], step["observed"]) == ("hot water", "20")
-    assert found["is_not_seen"]["steps"][0]["fact"]["type"] == "probes.outcomes.CannotObserve"
+    assert found["is_not_seen"]["steps"][0]["fact"]["type"] == "CannotObserve"
     assert "breaks.py" in found["breaks"]["steps"][0]["attachments"][0]["text"]
 
 

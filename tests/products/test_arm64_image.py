@@ -65,7 +65,7 @@ def test_check_gives_the_same_verdicts_as_on_the_host(pods: Pods, tmp_path: Path
     ("command", "expected"),
     [
         ("kubectl version --client", "Client Version"),
-        ("python -m nightly --help", "usage: python -m nightly"),
+        ("python -m clusterspec.nightly --help", "usage: clusterspec nightly"),
     ],
 )
 def test_each_program_starts_in_the_arm64_image(pods: Pods, command: str, expected: str) -> None:

@@ -117,7 +117,7 @@ def test_entry_point_starts_python_in_the_checkout_as_the_image_user(pods: Pods)
     assert settings["process"]["user"]["uid"] == USER
     assert settings["process"]["cwd"] == "/opt/clusterspec"
     done = pods.run(user=USER)
-    assert "usage: python -m nightly" in done.stdout, done.stderr
+    assert "usage: clusterspec nightly" in done.stdout, done.stderr
 
 
 def test_a_pod_has_a_read_only_root_and_sees_no_host_files(pods: Pods) -> None:
@@ -176,7 +176,14 @@ def test_pushed_image_has_the_same_digest_in_the_registry(
         )
     )
     manifest = f"https://127.0.0.1:{port}/v2/tools/clusterspec/manifests/1"
-    push = [sys.executable, "-m", "provisioning.image", f"--push=127.0.0.1:{port}/tools/clusterspec:1"]
+    push = [
+        sys.executable,
+        "-m",
+        "clusterspec",
+        "lab",
+        "image",
+        f"--push=127.0.0.1:{port}/tools/clusterspec:1",
+    ]
     environment = {**os.environ, "SSL_CERT_FILE": str(authority.file)}
     registry = system.command(tools.system(), ["docker-registry", "serve", str(tmp_path / "registry.yaml")])
     with running(tmp_path, *registry, environment={"PATH": os.defpath}):

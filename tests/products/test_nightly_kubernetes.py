@@ -132,7 +132,7 @@ class Nights:
         pod = job["spec"]["template"]["spec"]
         for container in pod["containers"]:
             container["args"] = [each.replace("/3@", f"/{shards}@") for each in container["args"]]
-            container["args"].append(f"--tier={tier}")
+            container["args"].append(f"--profile={tier}")
         for volume in pod["volumes"]:
             if volume["name"] == "inventory" and inventory:
                 volume["configMap"]["name"] = inventory
@@ -268,7 +268,7 @@ def _fill(file: Path, image: str, tag: str) -> None:
         "CronJob": [
             {"op": "replace", "path": "/spec/schedule", "value": "* * * * *"},
             {"op": "add", "path": "/spec/suspend", "value": True},
-            {"op": "add", "path": f"{pod}/args/-", "value": "--tier=smoke"},
+            {"op": "add", "path": f"{pod}/args/-", "value": "--profile=smoke"},
             {"op": "add", "path": f"{pod}/env/-", "value": roots},
             {"op": "replace", "path": f"{pod}/resources/requests", "value": {"cpu": "10m", "memory": "64Mi"}},
         ],
@@ -444,7 +444,13 @@ def test_in_cluster_conformance_run_matches_the_pins_of_an_outside_run(kept: Kep
 
 
 def test_scheduled_run_from_outside_detects_its_injected_fault(kept: Kept, tmp_path: Path) -> None:
-    night = ("-m", "nightly", f"--inventory={labs.INVENTORY}", "--tier=smoke", f"--run-dir={tmp_path}")
+    night = (
+        "-m",
+        "clusterspec.nightly",
+        f"--inventory={labs.INVENTORY}",
+        "--profile=smoke",
+        f"--run-dir={tmp_path}",
+    )
     done = subprocess.run([sys.executable, *night], cwd=ROOT, capture_output=True, text=True, check=False)
     assert done.returncode == 0, done.stdout + done.stderr
     assert "injected fault: " in done.stdout

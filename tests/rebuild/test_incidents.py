@@ -7,8 +7,8 @@ from typing import Any
 
 import pytest
 
+from clusterspec import cli
 from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.rebuild import __main__ as command
 from clusterspec.provisioning.rebuild.tool import TerraformCli
 from tests.rebuild.conftest import NAME, Owner
 
@@ -100,8 +100,8 @@ def test_lost_sentinels_are_reported_after_a_resume_without_a_credential_file(
     owner.edit("[rebuild]\n", f'[credentials.talosconfig]\nfile = "{made_by_a_layer}"\n\n[rebuild]\n')
     options = [f"--inventory={owner.inventory_file}", f"--confirm-target={NAME}"]
     options.append(f"--confirm-plan={owner.planned().digest}")
-    assert (command.main([*options, "--destroy-only"]), owner.machines()) == (0, [])
+    assert (cli.main(["rebuild", *options, "--destroy-only"]), owner.machines()) == (0, [])
     made_by_a_layer.unlink()
     (owner.outside / "sentinel").unlink()
-    assert (command.main([*options, "--resume"]), owner.machines()) == (1, MACHINES)
+    assert (cli.main(["rebuild", *options, "--resume"]), owner.machines()) == (1, MACHINES)
     assert "these sentinels did not survive: git" in capsys.readouterr().err

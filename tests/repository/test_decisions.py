@@ -2,7 +2,7 @@
 
 ``obeys/`` is the example; ``breaks/RULE.toml`` has the changes: a file, the text to replace and its replacement (or a
 new file), all findings that must follow, and the other rules that cannot pass then. The ``digest`` of a finding
-is stored in users' baselines: never change it. Add a reworded message to ``compat/baseline_wording.toml`` instead.
+is stored in users' baselines: never change it. Add a reworded message to ``reports/baseline_wording.toml`` instead.
 """
 
 import shutil

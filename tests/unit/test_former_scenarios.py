@@ -2,8 +2,8 @@
 
 import pytest
 
+from clusterspec import former_scenarios as scenarios
 from clusterspec import suites
-from clusterspec.compat import scenarios
 from clusterspec.diagnosis.scenario import Name
 from tests.unit.faults.test_catalogue import SCENARIOS
 

@@ -388,7 +388,3 @@ KNOWN_ISSUES = define_issues(
     ),
     inspection="Run `kubectl get --raw '/readyz?verbose'` and `kubectl -n kube-system get leases`.",
 )
-
-
-# Kept for compatibility with earlier releases.
-METRICS = "metrics-server"

@@ -1,7 +1,5 @@
 """Known causes of DNS records that do not resolve, are not replicated to the VPS, or have a wrong address."""
 
-from collections.abc import Callable
-
 from clusterspec.diagnosis import messages
 from clusterspec.diagnosis.chapters import dns_symptoms as symptoms
 from clusterspec.diagnosis.chapters import public_path
@@ -9,7 +7,6 @@ from clusterspec.diagnosis.chapters.dns import (
     Observations,
 )
 from clusterspec.diagnosis.known_issue import (
-    Evidence,
     KnownIssue,
     define_issues,
     find_in_snapshot,
@@ -272,7 +269,3 @@ KNOWN_ISSUES = define_issues(
     ),
     inspection="Run `dig SOA {cluster.domain}` against {vips.dns} and {vantages.vps.address}, and compare the serials.",
 )
-
-
-# Kept for compatibility with earlier releases.
-Matches = Callable[[Evidence], bool]

@@ -1,6 +1,6 @@
 """Snapshot of Flux: its sources, Kustomizations, HelmReleases, Alerts and Deployments."""
 
-from collections.abc import Callable, Mapping
+from collections.abc import Mapping
 from dataclasses import dataclass
 
 from clusterspec.diagnosis.snapshot import Collector, Context, Unavailable, value_or
@@ -41,14 +41,6 @@ COLLECTORS: Mapping[str, Collector] = {
 }
 
 
-def match_failure_reasons(*kinds: str) -> Callable[[Observations], bool]:
-    """Return a predicate: a source or Kustomization is not Ready for one of these reasons (`flux_troubles`)."""
-    return lambda snapshot: any(
-        resource.trouble in kinds
-        for resource in (*value_or(snapshot.sources, ()), *value_or(snapshot.kustomizations, ()))
-    )
-
-
 def find_dependency_cycle(snapshot: Observations) -> tuple[str, ...]:
     """Return the Kustomizations that form a dependency cycle."""
     return Needs(
@@ -75,14 +67,3 @@ def find_premature_timeouts(snapshot: Observations) -> list[Kustomization]:
         for kustomization in timed_out
         if {ready[key] for key in kustomization.objects & ready.keys()} == {True}
     ]
-
-
-# These functions are kept for compatibility with earlier releases.
-def has_cycle(snapshot: Observations) -> bool:
-    """Return whether the Kustomizations have a dependency cycle."""
-    return bool(find_dependency_cycle(snapshot))
-
-
-def timed_out_too_early(snapshot: Observations) -> bool:
-    """Return whether a Kustomization timed out before its workloads became ready."""
-    return bool(find_premature_timeouts(snapshot))

@@ -15,7 +15,6 @@ import importlib
 import pkgutil
 from collections.abc import Iterator, Mapping
 
-from clusterspec.diagnosis.scenario import Name
 from clusterspec.faults.fault import Fault
 
 
@@ -44,13 +43,6 @@ def map_causes_to_scenarios() -> Mapping[str, tuple[str, ...]]:
             *fault.may_fail,
         )
     return patterns_by_cause
-
-
-def list_causes(scenario: Name) -> tuple[str, ...]:
-    """Return the root causes of all faults that must make a scenario fail."""
-    return tuple(
-        dict.fromkeys(fault.cause for fault in discover().values() if fault.is_expected_to_fail(scenario))
-    )
 
 
 def _iter_faults() -> Iterator[Fault]:

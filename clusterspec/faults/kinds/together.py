@@ -3,7 +3,6 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from clusterspec.compat.keywords import method
 from clusterspec.faults.fault import Kind, SavedState
 from clusterspec.provisioning.target import Target
 
@@ -35,19 +34,16 @@ class Together:
     def inject(self, target: Target, memo: SavedState) -> None:
         """Inject the parts in order."""
         for part, part_state in self._pair_with_state(memo):
-            method(part, "inject", "break_")(target, part_state)
+            part.inject(target, part_state)
 
     def revert(self, target: Target, memo: SavedState) -> None:
         """Revert the parts in reverse order."""
         for part, part_state in reversed(list(self._pair_with_state(memo))):
-            method(part, "revert", "mend")(target, part_state)
+            part.revert(target, part_state)
 
     def reverted(self, target: Target, memo: SavedState) -> bool:
         """Return whether all parts are reverted."""
-        return all(
-            method(part, "reverted", "mended")(target, part_state)
-            for part, part_state in self._pair_with_state(memo)
-        )
+        return all(part.reverted(target, part_state) for part, part_state in self._pair_with_state(memo))
 
     def _pair_with_state(self, memo: SavedState) -> Iterator[tuple[Kind, SavedState]]:
         return zip(self.parts, memo["parts"], strict=True)

@@ -16,7 +16,6 @@ from clusterspec.health.backups import (
     longhorn,
     plans,
     postgres,
-    stores,
     tools,
 )
 from clusterspec.health.backups.model import ETCD, INLINE_VOLUME, PVC_KIND, Backup, Copied
@@ -256,8 +255,3 @@ def get_last_backup_time(snapshot: Snapshot, data: Data, backup: Backup) -> str 
 def format_name(ref: Ref) -> str:
     """Return the user-facing name of a PVC or database, such as "media/photos" or "etcd"."""
     return f"{ref.namespace}/{ref.name}" if ref.namespace else ref.name
-
-
-def list_destination_pvcs(snapshot: Snapshot, backup: Backup) -> list[Ref]:
-    """Return the PVCs that are known to store a backup."""
-    return [*stores.locate_store(snapshot, backup).claims]

@@ -26,22 +26,11 @@ from clusterspec.kube.objects import ref_of
 from clusterspec.kube.routes import (
     declared_listeners,
     list_certificate_refs,
-    list_hostnames,
     list_status_addresses,
     matches_hostname,
 )
 from clusterspec.kube.selectors import selector_matches
 
-__all__ = [
-    "Edge",
-    "Request",
-    "find_controller_services",
-    "find_routes_for_host",
-    "iter_dependencies",
-    "iter_ready_endpoints",
-    "list_hostnames",
-    "list_ready_backends",
-]
 _HOSTNAME_ANNOTATION = "external-dns.alpha.kubernetes.io/hostname"
 
 

@@ -5,11 +5,12 @@ from collections.abc import Mapping, Sequence
 
 from clusterspec.findings.finding import Finding
 from clusterspec.health.causes import walk
-from clusterspec.health.causes.graph import Request, find_routes_for_host, iter_dependencies, list_hostnames
+from clusterspec.health.causes.graph import Request, find_routes_for_host, iter_dependencies
 from clusterspec.health.causes.model import Cause
 from clusterspec.health.fields import is_scratch
 from clusterspec.health.references.index import ROUTE_KINDS
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.routes import list_hostnames
 
 
 def map_hosts_to_causes(snapshot: Snapshot) -> Mapping[str, tuple[Cause, ...]]:

@@ -23,7 +23,6 @@ from clusterspec.health.causes.graph import (
     find_controller_services,
     find_routes_for_host,
     iter_dependencies,
-    list_hostnames,
 )
 from clusterspec.health.causes.model import Cause
 from clusterspec.health.fields import PodIndex, is_ready, is_scratch
@@ -37,16 +36,8 @@ from clusterspec.health.references.index import ROUTE_KINDS, ReferenceIndex
 from clusterspec.health.references.missing import SERVICE_PORT_NOT_FOUND
 from clusterspec.health.references.model import SUPPLIER_ROLES
 from clusterspec.health.snapshot import Snapshot
+from clusterspec.kube.routes import list_hostnames
 
-__all__ = [
-    "CauseChain",
-    "explain",
-    "find_host_problems",
-    "find_root_causes",
-    "list_confirmed_findings",
-    "list_findings_in_grace",
-    "trace_root_cause",
-]
 DependencyPath = tuple[Ref, ...]
 _MAX_SOFT_EDGES = 3
 """Maximum number of soft dependencies between the start and a suspect."""

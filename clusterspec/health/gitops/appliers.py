@@ -14,8 +14,6 @@ from clusterspec.kube.gitops import AppliedObject
 from clusterspec.kube.objects import qualify_kind
 from clusterspec.text import join_with_and
 
-__all__ = ["find_last_change", "list_applied_objects", "list_status_inventory"]
-
 _CHANGE_WINDOW_SECONDS = 900
 """Older changes are not suspected. A Deployment takes ten minutes to report a failed rollout."""
 _SLACK_SECONDS = 30

@@ -10,8 +10,6 @@ from clusterspec.health.logs import lines
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import filter_mappings, mapping_or_empty
 
-__all__ = ["find_errors_about", "is_cluster_controller"]
-
 _OBJECT_KEYS = (
     # "key"="shop/web"
     re.compile(r"[\"' =](?P<namespace>[a-z0-9-]+)/(?P<name>[a-z0-9.-]+)"),

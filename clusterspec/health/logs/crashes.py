@@ -13,8 +13,6 @@ from clusterspec.health.fields import to_single_line
 from clusterspec.health.logs import _entries, _launchers, levels, lines, origins, retries, signatures
 from clusterspec.text import sanitize_text
 
-__all__ = ["classify_failure_line", "error_lines", "find_key_line", "find_raw_key_line"]
-
 _OPTION = re.compile(r"(?<![\w-])--?[a-zA-Z]|\boption\b")
 # panic: runtime error: index out of range    thread 'main' panicked at src/main.rs:3:5
 _PANIC = re.compile(r"panic: |fatal error: |thread '.*' panicked")

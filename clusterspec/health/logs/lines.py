@@ -20,26 +20,6 @@ from clusterspec.health.logs.rules import CREDENTIALS_REFUSED, ERROR_LOGGED, NO_
 from clusterspec.kube._status import parse_timestamp
 from clusterspec.text import sanitize_text
 
-__all__ = [
-    "CREDENTIALS_REFUSED_PATTERN",
-    "NO_SPACE_PATTERN",
-    "OMITTED_DATA_PATTERN",
-    "Line",
-    "ends_in_error",
-    "excerpt_errors",
-    "find_omitted_data_line",
-    "find_ongoing_errors",
-    "group_errors",
-    "is_error",
-    "is_failed_request",
-    "list_own_errors",
-    "match_reason_and_advice",
-    "match_rule",
-    "parse_level",
-    "parse_timestamped",
-    "read_tail",
-]
-
 NO_SPACE_PATTERN = signatures.compile_pattern(NO_SPACE_LEFT)
 CREDENTIALS_REFUSED_PATTERN = signatures.compile_pattern(CREDENTIALS_REFUSED)
 OMITTED_DATA_PATTERN = signatures.compile_pattern("omission")
@@ -134,12 +114,6 @@ def match_rule(text: str) -> Rule | None:
     if failure and failure.rule is not ERROR_LOGGED:
         return failure.rule
     return REQUESTS_FAIL if is_failed_request(text) else None
-
-
-def match_reason_and_advice(text: str) -> tuple[str, str] | None:
-    """Return the reason and remediation of the rule that matches a line; None if no rule matches."""
-    rule = match_rule(text)
-    return (rule.reason, rule.remediation) if rule else None
 
 
 def parse_level(text: str) -> str:

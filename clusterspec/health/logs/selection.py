@@ -12,14 +12,6 @@ from clusterspec.kube._pods import list_container_statuses
 from clusterspec.kube.conditions import get_condition
 from clusterspec.kube.objects import ref_of
 
-__all__ = [
-    "MAX_FAILING_CONTAINERS",
-    "MAX_HEALTHY_CONTAINERS",
-    "select_failing",
-    "select_healthy",
-    "select_reconfigured",
-]
-
 MAX_FAILING_CONTAINERS = 40
 """Limit for unready or restarting containers, and separately for reconfigured containers."""
 MAX_HEALTHY_CONTAINERS = 150

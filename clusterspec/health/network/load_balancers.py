@@ -24,14 +24,6 @@ from clusterspec.kube.routes import list_status_addresses
 from clusterspec.kube.selectors import selector_matches
 from clusterspec.text import join_with_and
 
-__all__ = [
-    "NOT_ADVERTISED",
-    "NOT_A_LOAD_BALANCER",
-    "NO_ADDRESS",
-    "check_advertisement",
-    "check_external_address",
-]
-
 NO_ADDRESS = Rule(
     "NoAddress",
     summary="A LoadBalancer Service has no external address.",

@@ -7,8 +7,6 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_mapping
 from clusterspec.text import join_with_and
 
-__all__ = ["describe_custom_dns"]
-
 
 def list_dns_pods(snapshot: Snapshot) -> list[Ref]:
     """Return the pods behind the Service of the cluster DNS."""

@@ -17,8 +17,6 @@ from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empt
 from clusterspec.kube import argocd
 from clusterspec.kube._status import parse_timestamp
 
-__all__ = ["SUMMARY_CONDITIONS", "CurrentStatus", "Part", "get_condition_status", "get_condition_type"]
-
 SUMMARY_CONDITIONS = ("Ready", "Available", "Healthy")
 """The condition types that summarize a whole object, in order of preference."""
 # history, previousHealth, recentMaintenance, desiredState, lastState, lastAppliedSpec, Crossplane's atProvider

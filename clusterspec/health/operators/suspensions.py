@@ -11,8 +11,6 @@ from clusterspec.health.snapshot import Snapshot
 from clusterspec.health.workloads.stalled_rollouts import PAUSED
 from clusterspec.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
 
-__all__ = ["analyze", "is_suspended"]
-
 # Field managers that indicate a manual change, such as kubectl-patch or the flux CLI. A web dashboard passes on the
 # browser's user agent ("Mozilla").
 _INTERACTIVE_MANAGER = re.compile(r"kubectl.*|flux|k9s|Mozilla")
@@ -35,6 +33,7 @@ def is_suspended(item: JsonObject) -> bool:
 
 
 def find_manual_write(item: JsonObject, suspend_field: str) -> JsonObject | None:
+    """Return the managedFields entry of a suspension that a person set, or None."""
     if (
         mapping_or_empty(item, "spec").get(suspend_field) is not True
         or "deletionTimestamp" in item["metadata"]

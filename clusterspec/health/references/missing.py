@@ -13,7 +13,6 @@ from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube._status import is_condition_true
-from clusterspec.kube.routes import matches_hostname
 from clusterspec.text import join_with_and, pluralize
 
 KEY_NOT_FOUND = Rule(
@@ -35,7 +34,6 @@ SERVICE_PORT_NOT_FOUND = Rule(
     permanent=True,
 )
 
-__all__ = ["Uses", "analyze", "lacks_port", "matches_hostname"]
 Uses = Sequence[tuple[Ref, Reference]]
 """The objects that refer to a target, each with its reference."""
 _MAX_REFERRERS_SHOWN = 5

@@ -25,8 +25,6 @@ STATE_TAINTS = (
     "ToBeDeletedByClusterAutoscaler",
 )
 """Prefixes of taints that reflect a node's state rather than an administrator's decision."""
-CONTROL_PLANE_ROLES = ("node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master")
-"""The role labels that upstream Kubernetes has used; `nodes.roles` recognizes the others."""
 # ebs.csi.aws.com/agent-not-ready
 _NOT_STARTED = re.compile(r"(?i)not-?ready$|uninitialized$")
 _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}

@@ -10,7 +10,6 @@ from clusterspec.health.scheduling import _node_resources, node_fit, obstacles
 from clusterspec.health.scheduling.node_fit import find_volume_nodes
 from clusterspec.health.scheduling.obstacles import VOLUME_NODE_CONFLICT
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.health.storage.claims import find_unpinned_host_paths
 from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.kube.conditions import get_condition
 from clusterspec.text import join_with_and
@@ -59,7 +58,6 @@ SCHEDULER_DOWN = Rule(
     needs=("Pod",),
 )
 
-__all__ = ["SCHEDULER_LEASE", "explain_unscheduled_pod", "find_unpinned_host_paths", "find_volume_nodes"]
 SCHEDULER_LEASE = Ref("Lease", "kube-system", "kube-scheduler")
 """Represents the default scheduler, which may run as several pods or outside the cluster."""
 _DEFAULT_SCHEDULER = "default-scheduler"

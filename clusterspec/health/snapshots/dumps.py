@@ -21,17 +21,6 @@ from clusterspec.health.snapshots.documents import Parsed, parse_json_documents
 from clusterspec.health.snapshots.omissions import Omissions, Omitted
 from clusterspec.jsonobjects import JsonObject
 
-__all__ = [
-    "Contents",
-    "explain_empty",
-    "extract_logs",
-    "extract_objects",
-    "is_plain_json",
-    "parse",
-    "parse_json_documents",
-    "read",
-    "split_objects_and_logs",
-]
 _LOG_START = "==== START logs"
 _DUMPED_LOG = re.compile(rf"(?m)^{_LOG_START} for container (\S+) of pod ([^\s/]+)/(\S+) ====\n")
 """The log marker of `kubectl cluster-info dump`. A log's last line may have no newline."""

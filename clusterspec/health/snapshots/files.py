@@ -27,16 +27,6 @@ from clusterspec.kube.objects import ALL_NAMESPACES, ref_of
 from clusterspec.redaction import shapes
 from clusterspec.state import atomic, formats
 
-__all__ = [
-    "MAX_BYTES",
-    "Unreadable",
-    "from_json",
-    "load",
-    "save",
-    "snapshot_from_objects",
-    "snapshot_from_raw_logs",
-    "to_json",
-]
 FORMAT = formats.Format("snapshot")
 MALFORMED_OBJECT_ERRORS = (ArithmeticError, AttributeError, LookupError, TypeError, ValueError)
 """The errors that code raises on a malformed field which `field_types` does not cover, as in a custom resource."""

@@ -1,13 +1,12 @@
 """Takes a snapshot from an API server: one list of each kind, and the logs of a few containers."""
 
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import suppress
 from functools import partial
 from urllib.parse import urlencode
 
 from clusterspec.findings.ref import Ref
 from clusterspec.health.logs import excerpts as log_excerpts
-from clusterspec.health.logs import selection
 from clusterspec.health.logs.requests import ApiLogs, NoLogs
 from clusterspec.health.nodes._certificate_requests import get_requesting_node
 from clusterspec.health.pods.restarts import START_ERROR_REASONS
@@ -306,12 +305,3 @@ def _fetch_secret_table(api: Api, namespace: str) -> list[JsonObject]:
         {"metadata": {"name": name, "namespace": namespace}, "type": secret_type}
         for name, secret_type, *_ in rows
     ]
-
-
-def select_logs_to_read(items: list[JsonObject]) -> Iterator[tuple[Ref, str, bool]]:
-    """Yield (pod, container name, previous) for each log that may explain a finding.
-
-    `previous` selects the log from before the last restart, as `kubectl logs --previous` does.
-    """
-    for runs in selection.select_failing(items)[: selection.MAX_FAILING_CONTAINERS]:
-        yield from runs

@@ -7,7 +7,7 @@ from dataclasses import replace
 from clusterspec.findings.finding import Finding
 from clusterspec.findings.ref import Ref
 from clusterspec.findings.rule import Rule
-from clusterspec.health.admission.refusals import check_pod_admission, find_rejecting_objects
+from clusterspec.health.admission.refusals import check_pod_admission
 from clusterspec.health.fields import (
     WORKLOAD_KINDS,
     PodIndex,
@@ -88,7 +88,6 @@ START_RETRIED = Rule(
     own_reasons=("ErrImagePull",),
 )
 
-__all__ = ["analyze", "check_pod_admission", "check_workload_pods", "find_rejecting_objects"]
 _ROLLOUT_SECONDS = 120
 """Grace period for a new pod while other pods of its workload are serving."""
 _EVICTION_SECONDS = 360

@@ -5,7 +5,6 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field
 
 from clusterspec.probes import refusals
-from clusterspec.probes.browser._content import format_excerpt
 from clusterspec.probes.browser._login.driver import Driver
 from clusterspec.probes.browser._login.engine import Engine
 from clusterspec.probes.browser._login.request import (
@@ -17,16 +16,6 @@ from clusterspec.probes.browser._login.request import (
 from clusterspec.probes.browser.outcomes import Refused
 from clusterspec.probes.browser.screens import Window
 from clusterspec.probes.browser.session import Visitor, host_of
-
-__all__ = [
-    "IDENTITY_PROVIDER_LABEL",
-    "PATIENCE_SECONDS",
-    "Account",
-    "Login",
-    "Outcome",
-    "format_excerpt",
-    "sign_in",
-]
 
 
 @dataclass(slots=True)

@@ -6,7 +6,7 @@ colon, asterisk or keyboard shortcut are ignored.
 
 from __future__ import annotations
 
-from typing import TYPE_CHECKING, TypeAlias
+from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser import _matches
 from clusterspec.probes.browser._page_text import has_words, read_page_texts
@@ -14,7 +14,7 @@ from clusterspec.probes.browser._page_text import has_words, read_page_texts
 if TYPE_CHECKING:
     from playwright.sync_api import FilePayload, Locator, Page
 
-Kind: TypeAlias = _matches.Kind
+type Kind = _matches.Kind
 
 
 def find_elements(
@@ -43,12 +43,6 @@ def read_visible_text(page: Page, selector: str) -> str:
     """
     texts = page.locator(selector).filter(visible=True).all_inner_texts()
     return " ".join(dict.fromkeys(" ".join(text.split()) for text in texts if text.strip()))
-
-
-def click_and_confirm(element: Locator) -> None:
-    """Click an element, and accept the JavaScript dialog that it opens. Playwright would cancel the dialog."""
-    with _matches.accept_dialogs(element.page):
-        element.click()
 
 
 def choose_file(element: Locator, file: FilePayload) -> None:

@@ -30,23 +30,12 @@ from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
 if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Screen, Window
 
-__all__ = [
-    "STILL_LOADING",
-    "PageCheck",
-    "describe_controls",
-    "describe_text",
-    "explain_no_content",
-    "explain_no_denial",
-    "explain_not_signed_out",
-    "is_login_page",
-]
 
 STILL_LOADING = "the page is still loading"
 _LOGIN_PAGE_EXTRAS = re.compile(r"account|register|sign.?up|language|theme", re.IGNORECASE)
 """Buttons that are common on login pages, and so do not indicate application content."""
 _MAX_HEADING_LENGTH = 40
 _MAX_LOGIN_LENGTH = 1500
-_MAX_LISTED_CONTROLS = 25
 
 
 @dataclass(frozen=True, slots=True)
@@ -64,13 +53,6 @@ class PageCheck:
 def describe_text(screen: Screen) -> str:
     """Quote the beginning of a page."""
     return f"the page reads {format_excerpt(screen.content or screen.lines)!r}"
-
-
-def describe_controls(screen: Screen, *, buttons: bool) -> str:
-    """List the names of a page's buttons and links, or of its fields."""
-    controls = sorted(screen.buttons, key=lambda button: bool(button.url)) if buttons else screen.fields
-    names = [repr(name) for name in dict.fromkeys(control.label for control in controls) if name]
-    return f"the page has {', '.join(names[:_MAX_LISTED_CONTROLS])}" if names else describe_text(screen)
 
 
 def is_login_page(screen: Screen, redirects: Sequence[str] = ()) -> bool:

@@ -19,8 +19,6 @@ from clusterspec.text import decode_base64
 if TYPE_CHECKING:
     from playwright.sync_api import Page
 
-__all__ = ["RequestGuard"]
-
 
 class RequestGuard:
     """Inspects a page's requests until `close` is called. `blocked` lists the URLs of the blocked requests."""

@@ -11,8 +11,6 @@ from clusterspec.probes.browser._login.request import PATIENCE_SECONDS, LoginReq
 from clusterspec.probes.browser.outcomes import Arrived
 from clusterspec.probes.browser.screens import Window
 
-__all__ = ["LoginRequest", "sign_in"]
-
 _signed_out_pages: dict[tuple[str, str], Observation] = {}
 """How each URL looks without a session, by URL and success text. It saves a comparison for each saved session."""
 

@@ -6,12 +6,11 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.web.ingresses import Route, list_ingresses
+from clusterspec.probes.web.ingresses import Route
 
 if TYPE_CHECKING:
     from collections.abc import Iterable
 
-    from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.nameservers.transfer import Record
     from clusterspec.probes.web.ingresses import Ingress
 
@@ -63,11 +62,6 @@ class OwnershipRecord:
 
     def __str__(self) -> str:
         return f"{self.name} belongs to {self.owner}, for {self.resource}"
-
-
-def list_ingress_hosts(api: Api, domain: str, selector: str = "") -> tuple[Host, ...]:
-    """Return the hosts of all Ingresses in the domain, sorted. Raises CannotObserve."""
-    return extract_route_hosts(list_ingresses(api, selector=selector), domain)
 
 
 def extract_route_hosts(routes: Iterable[Ingress], domain: str) -> tuple[Host, ...]:

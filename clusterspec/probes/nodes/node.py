@@ -22,23 +22,11 @@ from clusterspec.probes import _framing
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.nodes import s6, talos
-from clusterspec.probes.nodes.supervised import NodeService, ServiceState
+from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.text import take_start
 
-__all__ = [
-    "ClockOffset",
-    "Interface",
-    "NodeService",
-    "ServiceState",
-    "estimate_clock_offset",
-    "list_interfaces",
-    "list_services",
-    "measure_clock_offset",
-    "pod_host",
-    "shell_host",
-]
 _END_MARKER = "--end-of-probe--"
 _LINK = re.compile(r"^\d+: ([^:@]+)(?:@[^:]*)?: <([^>]*)> mtu (\d+)", re.MULTILINE)
 _ADDRESS = re.compile(r"^\d+: (\S+?)(?:@\S*)? +inet6? (\S+)", re.MULTILINE)

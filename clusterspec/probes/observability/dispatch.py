@@ -10,7 +10,7 @@ import contextlib
 from collections.abc import Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from itertools import chain
-from typing import NamedTuple, TypeAlias
+from typing import NamedTuple
 
 from clusterspec.durations import extract_seconds
 from clusterspec.findings.finding import Finding
@@ -48,7 +48,7 @@ DELAYED = Rule(
 )
 
 
-Labels: TypeAlias = Mapping[str, str]
+type Labels = Mapping[str, str]
 _LONGEST_WAIT_SECONDS = 3600
 _MAX_EXAMPLES, _MAX_LISTED = 200, 5
 

@@ -7,8 +7,6 @@ from clusterspec.probes.observability import _warnings
 from clusterspec.probes.observability.servers import Sample, Server
 from clusterspec.probes.outcomes import CannotObserve
 
-__all__ = ["evaluate_expression"]
-
 
 class QueryResult(NamedTuple):
     """The samples of a query, the warnings about its expression, and the error if the samples are partial."""

@@ -6,14 +6,13 @@ all flows at one time. The store is Prometheus or the log database.
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
-from typing import TypeAlias
 
 from clusterspec.probes.observability.retention import DAY, HOUR
 from clusterspec.probes.observability.servers import format_duration
 
-VolumeReading: TypeAlias = dict[str, float]
+type VolumeReading = dict[str, float]
 """The amount of each flow at one time; empty if the store has no data for that time."""
-ReadingsUpdater: TypeAlias = Callable[
+type ReadingsUpdater = Callable[
     [Callable[[dict[str, VolumeReading]], dict[str, VolumeReading]]], dict[str, VolumeReading]
 ]
 """Updates the saved readings: it applies a function to them (keyed by Unix time), and saves and returns the result."""

@@ -15,15 +15,6 @@ from clusterspec.probes.web._csrf import is_csrf_rejection
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
 
-__all__ = [
-    "NO_BARRIER",
-    "Barrier",
-    "classify_external_redirect",
-    "detect_barrier",
-    "is_login_endpoint",
-    "is_same_page",
-]
-
 _AUTHORIZATION_PARAMETERS = (
     {"client_id", "response_type"},
     {"client_id", "request_uri"},

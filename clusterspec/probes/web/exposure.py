@@ -9,7 +9,6 @@ from urllib.parse import urlsplit
 
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import anonymous, barriers, redirects
-from clusterspec.probes.web.http import Response
 
 if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
@@ -65,8 +64,3 @@ def visit(vantage: Vantage, host: str, path: str) -> Visit | NetworkFailure:
             final_exchange.first_url, final_exchange.locations, final_exchange.answer
         )
     return Visit(host, path, final_exchange.answer.status, barrier.evidence, barrier.doubt)
-
-
-def describe_login_barrier(url: str, answer: Response) -> str:
-    """Return how the response to a request for this URL asks for a login; "" if it does not."""
-    return barriers.detect_barrier(url, (), answer).evidence

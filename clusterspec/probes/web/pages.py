@@ -3,8 +3,6 @@
 from __future__ import annotations
 
 import html
-import re
-import warnings
 from dataclasses import dataclass, field
 from email.message import Message
 from http import HTTPStatus
@@ -24,20 +22,6 @@ if TYPE_CHECKING:
     from clusterspec.probes.vantage import Vantage
 
 MAX_REDIRECTS = 10
-# The rules of `Page.has` in 0.3.0. Chinese and Japanese do not separate words.
-_WORD_CHARACTER = r"[0-9A-Za-z\u00c0-\u052f]"
-_WORD_START = rf"(?:(?<!{_WORD_CHARACTER})|(?<=\\[nt]))(?<!\b(?i:not)[ _-])"
-_WORD_END = rf'(?!{_WORD_CHARACTER}|"\s*:\s*false\b)'
-_COMMENT = re.compile(r"<!--(?:(?!<!--).)*?-->", re.DOTALL)
-
-
-def _has_whole_words(body: str, text: str) -> bool:
-    body = body if "<!--" in text else _COMMENT.sub("", body)
-    start = _WORD_START if re.match(_WORD_CHARACTER, text) else ""
-    end = _WORD_END if re.match(_WORD_CHARACTER, text[-1:]) else ""
-    return any(
-        re.search(f"{start}{re.escape(text)}{end}", reading) for reading in (body, html.unescape(body))
-    )
 
 
 @dataclass(frozen=True, slots=True)
@@ -75,24 +59,14 @@ class Page:
         return self.loops or self.response.status >= HTTPStatus.INTERNAL_SERVER_ERROR
 
     def has(self, text: str) -> bool:
-        """Whether the body has a text, even inside a word, literally or after decoding HTML entities.
-
-        Warns if release 0.3.0, which required whole words, would have answered differently.
-        """
+        """Whether the body has a text, even inside a word, literally or after decoding HTML entities."""
         header = Message()
         header["content-type"] = self.response.headers.get("content-type", "")
         try:
             body = self.response.body.decode(header.get_content_charset() or "utf-8", "replace")
         except LookupError:
             body = self.response.text
-        is_found = text in body or text in html.unescape(body)
-        if is_found != _has_whole_words(body, text):
-            warnings.warn(
-                f"Page.has returns {is_found} here, but returned {not is_found} in clusterspec 0.3.0, which ignored "
-                "parts of words, negations and HTML comments; search `page.response.text` to state what you mean",
-                stacklevel=2,
-            )
-        return is_found
+        return text in body or text in html.unescape(body)
 
     @property
     def barrier(self) -> barriers.Barrier:

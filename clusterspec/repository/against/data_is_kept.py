@@ -5,12 +5,13 @@ This rule of ``clusterspec decisions --against`` compares two commits.
 
 from collections.abc import Iterator
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.against import owners, pruning
 from clusterspec.repository.against.owners import INFERRED_PVC_KIND, OwnedObject, Ownership
 from clusterspec.repository.against.pruning import Deletion
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import RenderedObject, get, walk_values
+from clusterspec.repository.values import RenderedObject, get
 
 _DATA_KINDS = frozenset(
     """

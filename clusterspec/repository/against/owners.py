@@ -9,6 +9,7 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import NamedTuple
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.flux import Cluster
@@ -16,7 +17,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _graph
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import Map, RenderedObject, UnreadFile, get, walk_values
+from clusterspec.repository.values import Map, RenderedObject, UnreadFile, get
 
 INFERRED_PVC_KIND = "Volume"
 """Pseudo-kind for a PVC that is inferred from the values of a remote chart."""

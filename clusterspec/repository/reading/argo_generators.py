@@ -8,6 +8,7 @@ import fnmatch
 from collections.abc import Iterable, Iterator
 from typing import Any
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.kube.selectors import selector_matches
 from clusterspec.repository.reading import limits, yamls
 from clusterspec.repository.reading.argo_templates import (
@@ -19,7 +20,7 @@ from clusterspec.repository.reading.argo_templates import (
 from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.helm import merge
 from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
-from clusterspec.repository.values import get, iter_mappings, walk_values
+from clusterspec.repository.values import get, iter_mappings
 
 MAX_APPLICATIONS = 2000
 """Maximum number of Applications per ApplicationSet."""

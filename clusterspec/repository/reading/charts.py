@@ -6,7 +6,7 @@ from functools import partial
 from typing import Any
 
 from clusterspec.repository.reading import limits, yamls
-from clusterspec.repository.reading.helm import Chart, HelmRelease, ValuesLayer, merge, merge_layers
+from clusterspec.repository.reading.helm import Chart, HelmRelease, ValuesLayer, merge_layers
 from clusterspec.repository.reading.paths import file_name_of, folder_of, is_within, join_path
 from clusterspec.repository.values import (
     Document,
@@ -17,16 +17,6 @@ from clusterspec.repository.values import (
     get,
     iter_mappings,
 )
-
-__all__ = [
-    "CHART_FILE",
-    "GROUP",
-    "find_chart_folders",
-    "is_template",
-    "merge",
-    "read_charts",
-    "read_releases",
-]
 
 CHART_FILE = "Chart.yaml"
 GROUP = "helm.toolkit.fluxcd.io"

@@ -14,6 +14,7 @@ from typing import Any
 
 import yaml
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import limits, yamls
 from clusterspec.repository.reading.files import CheckoutFiles
 from clusterspec.repository.reading.paths import (
@@ -25,7 +26,7 @@ from clusterspec.repository.reading.paths import (
     join_path,
     walk_parents,
 )
-from clusterspec.repository.values import Document, FileLocation, Map, UnreadFile, get, walk_values
+from clusterspec.repository.values import Document, FileLocation, Map, UnreadFile, get
 
 KUSTOMIZATION_FILE_NAMES = ("kustomization.yaml", "kustomization.yml", "Kustomization")
 RESOURCE_ENTRY, PATCH_ENTRY, PLUGIN_ENTRY, DATA_ENTRY = "resource", "patch", "plugin", "data"

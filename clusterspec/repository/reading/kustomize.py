@@ -33,7 +33,6 @@ from clusterspec.repository.reading.kustomizations import (
     KustomizationIndex,
     RenderInputs,
     index_documents,
-    is_remote,
     to_builtin_types,
 )
 from clusterspec.repository.reading.paths import (
@@ -53,18 +52,6 @@ from clusterspec.repository.values import (
     get,
     iter_mappings,
 )
-
-__all__ = [
-    "KUSTOMIZATION_FILE_NAMES",
-    "Render",
-    "RenderOutput",
-    "Renderer",
-    "folder_of",
-    "is_remote",
-    "join_path",
-    "read_rendered_objects",
-    "to_builtin_types",
-]
 
 ORIGIN_ANNOTATION = "config.kubernetes.io/origin"
 STAGED_FOLDER = "repository"

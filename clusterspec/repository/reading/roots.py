@@ -9,7 +9,7 @@ and ``known`` is the index of kustomization files.
 """
 
 import re
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 
 from clusterspec.repository.reading import flux
@@ -99,7 +99,6 @@ def find(
     documents: Iterable[Document],
     blocks: Iterable[Block],
     folders: frozenset[str],
-    children: Callable[[RenderedObject], Iterable[RenderedObject]] | None = None,  # noqa: ARG001 - kept for compatibility
 ) -> tuple[FluxKustomization, ...]:
     """The root Kustomizations whose folder exists."""
     all_documents = tuple(documents)
@@ -107,11 +106,6 @@ def find(
         written, all_documents, blocks, index_documents(all_documents), FluxSources(written, folders)
     )
     return tuple(root.kustomization for root in roots if root.kustomization.path in folders)
-
-
-def find_artifact_folder(written: Iterable[RenderedObject], name: str, path: str) -> str | None:
-    """Return the repository folder that an ArtifactGenerator copies to ``path`` in its artifact."""
-    return FluxSources(written, frozenset()).of_artifact(name, path)
 
 
 def is_foreign(written: Iterable[RenderedObject], obj: RenderedObject, root: FluxKustomization) -> bool:

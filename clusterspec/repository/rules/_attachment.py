@@ -8,10 +8,11 @@ import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _mentions
 from clusterspec.repository.rules._claims import Pvc
-from clusterspec.repository.values import get, walk_values
+from clusterspec.repository.values import get
 
 _NEVER_ATTACHED = re.compile(
     r"local|host-?path|nfs|smb|cifs|cephfs|filesystem|lvm|rawfile|no-provisioner|zfs\.csi\.openebs",

@@ -7,10 +7,11 @@ charts' READMEs and default values. A chart that is not listed may install anyth
 import re
 from collections.abc import Iterable, Iterator
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading.hcl import Block
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import get, iter_mappings, walk_values
+from clusterspec.repository.values import get, iter_mappings
 
 API_GROUPS: dict[str, tuple[str, ...]] = {
     "actions-runner-controller": ("actions.summerwind.dev",),

@@ -3,11 +3,11 @@
 from collections.abc import Iterator
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import list_or_empty, mapping_or_empty
+from clusterspec.jsonobjects import list_or_empty, mapping_or_empty, walk_values
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings
 
 _VOLUME_KEYS = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
 

@@ -16,7 +16,7 @@ from clusterspec.health.references.index import ReferenceIndex
 from clusterspec.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
 from clusterspec.health.references.model import Reference
 from clusterspec.health.snapshot import Snapshot
-from clusterspec.jsonobjects import get_list
+from clusterspec.jsonobjects import get_list, walk_values
 from clusterspec.kube.objects import qualify_kind
 from clusterspec.repository.reading import argo
 from clusterspec.repository.reading.clusters import SOPS_PREFIX
@@ -24,7 +24,7 @@ from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.rules._applied import AppliedObjects, get_created_secret
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
-from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings
 
 OBJECT, KEY, PORT, LISTENER = "object", "key", "port", "listener"
 """The parts of a reference's target that can be missing."""

@@ -5,10 +5,11 @@ from dataclasses import dataclass
 from functools import partial
 from typing import Any
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import FileLocation, RenderedObject, get, walk_values
+from clusterspec.repository.values import FileLocation, RenderedObject, get
 
 GROUP = "cert-manager.io"
 ANNOTATIONS = {"cert-manager.io/cluster-issuer": "ClusterIssuer", "cert-manager.io/issuer": "Issuer"}

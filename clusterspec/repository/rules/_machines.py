@@ -3,10 +3,10 @@
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.jsonobjects import mapping_or_empty, walk_values
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import FileLocation, get, walk_values
+from clusterspec.repository.values import FileLocation, get
 
 Path = tuple[str | int, ...]
 

@@ -11,13 +11,14 @@ from dataclasses import dataclass
 from functools import cached_property
 
 from clusterspec.findings.ref import Ref
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading.clusters import SOPS_PREFIX
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _mentions, _unseen
 from clusterspec.repository.rules._applied import AppliedObjects, get_created_secret, is_left_out
 from clusterspec.repository.rules._gaps import RenderedCluster, ref_of
-from clusterspec.repository.values import RenderedObject, get, iter_mappings, walk_values
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
 CHART, OPERATOR, UNREAD, BY_HAND = (
     "an external chart",

@@ -5,6 +5,7 @@ import re
 from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Undetermined, Violation
 from clusterspec.repository.reading import argo, flux, history, limits
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
@@ -16,7 +17,7 @@ from clusterspec.repository.reading.paths import (
     walk_parents,
 )
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import get, walk_values
+from clusterspec.repository.values import get
 
 _COMMENTED_ENTRY = re.compile(r"^[ \t]*(?:#[ \t#]*-|-[ \t]*#)[ \t]*[\"']?([\w./-]+)", re.MULTILINE)
 _COMMENTED_PATH = re.compile(r"^[ \t]*#[ \t#-]*path:[ \t]*[\"']?([\w./-]+)", re.MULTILINE)

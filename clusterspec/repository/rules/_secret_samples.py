@@ -3,11 +3,12 @@
 import re
 from typing import Any
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.redaction import names
 from clusterspec.repository.reading.paths import file_name_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import FileLocation, walk_values
+from clusterspec.repository.values import FileLocation
 
 _NAMED_AS_SAMPLE = re.compile(r"(?:^|[._-])(?:dist|example|sample|template|tmpl|tpl)[._-]", re.IGNORECASE)
 _FILLER = re.compile(

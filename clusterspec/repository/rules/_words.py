@@ -7,11 +7,8 @@ from typing import Any
 
 from clusterspec.jsonobjects import mapping_or_empty, walk_strings
 from clusterspec.repository.reading.hcl import all_blocks
-from clusterspec.repository.reading.paths import NOT_APPLIED_PATH
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.values import FileLocation, get
-
-__all__ = ["ADDRESS", "NOT_APPLIED_PATH", "PLACEHOLDER"]
 
 ADDRESS = re.compile(r"(?<![\d.])(?:\d{1,3}\.){3}\d{1,3}(?![\d.]*\d)")
 PLACEHOLDER = re.compile(r"\$\{|\$\(|\{\{|^\$[A-Za-z_]|^ENC\[|<path:|^ref\+|\bop://")

@@ -6,12 +6,12 @@ from functools import partial
 from itertools import chain
 from typing import Any
 
-from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.jsonobjects import mapping_or_empty, walk_values
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _pods, _powerdns, _words
 from clusterspec.repository.rules._powerdns import Server
-from clusterspec.repository.values import FileLocation, iter_mappings, walk_values
+from clusterspec.repository.values import FileLocation, iter_mappings
 
 SYSCTL = "net.ipv4.tcp_mtu_probing"
 DENYLIST = "io.cilium.proxy.denylist"

@@ -8,7 +8,7 @@ import re
 from collections.abc import Iterator
 from ipaddress import IPv4Address, IPv4Network
 
-from clusterspec.jsonobjects import walk_strings
+from clusterspec.jsonobjects import walk_strings, walk_values
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.hcl import all_blocks
 from clusterspec.repository.reading.helm import HelmRelease
@@ -16,7 +16,7 @@ from clusterspec.repository.reading.shell import Command, Script
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _gates, _pods, _words
 from clusterspec.repository.rules._gates import KubectlWait
-from clusterspec.repository.values import get, iter_mappings, walk_values
+from clusterspec.repository.values import get, iter_mappings
 
 BUILTIN = {"default", "flux-system", "kube-node-lease", "kube-public", "kube-system"}
 """Namespaces that exist without a manifest."""

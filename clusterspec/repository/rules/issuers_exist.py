@@ -2,12 +2,13 @@
 
 from collections.abc import Iterator
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _issuers, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
-from clusterspec.repository.values import RenderedObject, walk_values
+from clusterspec.repository.values import RenderedObject
 
 
 def check(repo: Repository) -> Iterator[Violation | Undetermined]:

@@ -8,9 +8,9 @@ from pathlib import PurePosixPath
 
 from clusterspec.repository.decision import FLUX_API_PATTERN, Decision, Undetermined, Violation
 from clusterspec.repository.reading.flux import FluxKustomization
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph, _parked
-from clusterspec.repository.rules._words import NOT_APPLIED_PATH
 from clusterspec.repository.values import FileLocation, UnreadFile
 
 

@@ -4,11 +4,12 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _powerdns
 from clusterspec.repository.rules._words import parse_setting
-from clusterspec.repository.values import Document, FileLocation, find_line, get, walk_values
+from clusterspec.repository.values import Document, FileLocation, find_line, get
 
 LINE = re.compile(r"^\s*(also-notify|master|primary)\s*=\s*(\S+)", re.MULTILINE)
 ON = {"yes", "true", "on", "1"}

@@ -2,9 +2,10 @@
 
 from collections.abc import Iterator
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.values import RenderedObject, iter_mappings, walk_values
+from clusterspec.repository.values import RenderedObject, iter_mappings
 
 SATISFIES = "a dns01 solver"
 ISSUERS = {"ClusterIssuer", "Issuer"}

@@ -5,12 +5,13 @@ from collections.abc import Iterator
 from ipaddress import IPv4Network
 from itertools import combinations
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _pools, _words
 from clusterspec.repository.rules._pools import AddressRange
-from clusterspec.repository.values import FileLocation, RenderedObject, walk_values
+from clusterspec.repository.values import FileLocation, RenderedObject
 
 ADDRESSES = {
     "metallb.universe.tf/loadBalancerIPs",

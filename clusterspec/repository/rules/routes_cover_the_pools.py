@@ -5,12 +5,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass
 from ipaddress import IPv4Network
 
-from clusterspec.jsonobjects import list_or_empty
+from clusterspec.jsonobjects import list_or_empty, walk_values
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _pools, _words
 from clusterspec.repository.rules.gates_wait_for_what_exists import find_api_vips
-from clusterspec.repository.values import FileLocation, walk_values
+from clusterspec.repository.values import FileLocation
 
 ROUTES = re.compile(r"(?:--advertise-routes|TS_ROUTES|advertise_routes)[=\s]+[\"']?([0-9./,]+)")
 KEYS = {"advertiseRoutes", "advertise_routes", "TS_ROUTES"}

@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass, replace
 from typing import Any
 
-from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.jsonobjects import mapping_or_empty, walk_values
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading.charts import CHART_FILE
 from clusterspec.repository.reading.helm import HelmRelease
@@ -17,7 +17,7 @@ from clusterspec.repository.reading.paths import file_name_of, folder_of, join_p
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _attachment, _charts, _claims, _parked, _pods
 from clusterspec.repository.rules._words import is_off
-from clusterspec.repository.values import RenderedObject, get, iter_mappings, walk_values
+from clusterspec.repository.values import RenderedObject, get, iter_mappings
 
 SATISFIES = "strategy Recreate"
 _HABIT = "rolling updates"

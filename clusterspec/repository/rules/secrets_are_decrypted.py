@@ -3,13 +3,14 @@
 import re
 from collections.abc import Iterator
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.reading import clusters
 from clusterspec.repository.reading.flux import Cluster
 from clusterspec.repository.reading.paths import folder_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _graph
-from clusterspec.repository.values import RenderedObject, walk_values
+from clusterspec.repository.values import RenderedObject
 
 _CIPHERTEXT = "ENC[AES256_GCM,"
 _DECRYPTED_IN_THE_CLUSTER = "SopsSecret"

@@ -18,7 +18,7 @@ from dataclasses import replace
 from functools import partial
 from typing import Any, TypeGuard
 
-from clusterspec.jsonobjects import mapping_or_empty
+from clusterspec.jsonobjects import mapping_or_empty, walk_values
 from clusterspec.probes.secret_stores.forms import SECRET_IN_URL, find_captures, holds_secret
 from clusterspec.redaction import names
 from clusterspec.repository.decision import Decision, Violation, build_kind_pattern
@@ -26,19 +26,11 @@ from clusterspec.repository.reading import argo, flux
 from clusterspec.repository.reading.hcl import Block, all_blocks
 from clusterspec.repository.reading.helm import HelmRelease, ValuesLayer
 from clusterspec.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES as KUSTOMIZATIONS
-from clusterspec.repository.reading.paths import file_name_of
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH, file_name_of
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _pods, _secret_names, _secret_samples
-from clusterspec.repository.rules._words import NOT_APPLIED_PATH, PLACEHOLDER
-from clusterspec.repository.values import (
-    Expression,
-    FileLocation,
-    Map,
-    RenderedObject,
-    get,
-    iter_mappings,
-    walk_values,
-)
+from clusterspec.repository.rules._words import PLACEHOLDER
+from clusterspec.repository.values import Expression, FileLocation, Map, RenderedObject, get, iter_mappings
 from clusterspec.text import decode_base64_strictly
 
 _HMAC_KEY = os.urandom(32)

@@ -5,11 +5,12 @@ import re
 from collections.abc import Iterator
 from itertools import chain
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Undetermined, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _claims, _mentions, _parked, _unseen
 from clusterspec.repository.rules._words import PLACEHOLDER
-from clusterspec.repository.values import get, walk_values
+from clusterspec.repository.values import get
 
 NONE = {"", "-"}
 """The values that request no StorageClass. Helm charts conventionally use "-"."""

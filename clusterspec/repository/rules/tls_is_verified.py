@@ -4,12 +4,13 @@ import re
 from collections.abc import Iterator
 from typing import Any
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.reading.hcl import all_blocks
+from clusterspec.repository.reading.paths import NOT_APPLIED_PATH
 from clusterspec.repository.reading.shell import Script
 from clusterspec.repository.repository import Repository
-from clusterspec.repository.rules._words import NOT_APPLIED_PATH
-from clusterspec.repository.values import Document, get, walk_values
+from clusterspec.repository.values import Document, get
 
 SKIP_VERIFY_KEYS = re.compile(
     r"^(?:(?:tls[_-]?)?(?:insecure[_-]?)?(?:skip[_-]?(?:tls[_-]?|ssl[_-]?|cert(?:ificate)?[_-]?)?verif(?:y|ication))|"

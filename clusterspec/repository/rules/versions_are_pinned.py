@@ -5,6 +5,7 @@ from collections.abc import Iterator
 from dataclasses import replace
 from pathlib import PurePosixPath
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Undetermined, Violation, build_kind_pattern
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.reading.kustomizations import URL_CREDENTIALS
@@ -13,7 +14,7 @@ from clusterspec.repository.reading.sources import normalize_repo_url
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _parked, _pods
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
-from clusterspec.repository.values import FileLocation, RenderedObject, get, walk_values
+from clusterspec.repository.values import FileLocation, RenderedObject, get
 
 EXACT = re.compile(r"[v=]?\d+(\.\d+){1,3}([-+][0-9A-Za-z.+-]+)?")
 FLOATING = {"dev", "develop", "edge", "latest", "main", "master", "nightly", "rolling", "stable", "unstable"}

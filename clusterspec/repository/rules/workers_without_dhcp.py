@@ -4,10 +4,11 @@ import re
 from collections.abc import Iterator
 from pathlib import PurePosixPath
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.decision import Decision, Violation
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _layers, _machines
-from clusterspec.repository.values import FileLocation, iter_mappings, walk_values
+from clusterspec.repository.values import FileLocation, iter_mappings
 
 DHCP = re.compile(r"\bdhcp\s*[=:]\s*(true|false)\b")
 STATIC = re.compile(r"\baddresses?\s*=|linkName\s*=")

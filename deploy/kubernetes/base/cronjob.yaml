@@ -23,9 +23,9 @@ spec:
         # The first rule that matches decides: an evicted pod is run again, whatever its exit status.
         - action: Ignore
           onPodConditions: [{type: DisruptionTarget, status: "True"}]
-        # Red, unknown and refused are outcomes. A scenario is never repeated until it passes.
+        # Red, unknown, refused and a wrong inventory are outcomes. A scenario is never repeated until it passes.
         - action: FailIndex
-          onExitCodes: {containerName: night, operator: In, values: [1, 2, 3]}
+          onExitCodes: {containerName: night, operator: In, values: [1, 2, 3, 4]}
       template:
         spec:
           restartPolicy: Never

@@ -18,11 +18,6 @@ def containerd_root(folder: Path) -> Path:
     return folder / "root"
 
 
-def archive_cache_key(tar: Path, versions: Mapping[str, str]) -> str:
-    """Return the seed's cache key for the existing image archive `tar`."""
-    return cache_key(cache.content_hash(tar), versions)
-
-
 def cache_key(images: bytes, versions: Mapping[str, str]) -> str:
     """The cache key: a hash of the images, containerd's version, and the script."""
     inputs = {"images": images, "containerd": versions["containerd"].encode(), "script": SCRIPT.read_bytes()}

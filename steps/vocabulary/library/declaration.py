@@ -5,15 +5,15 @@ import inspect
 import re
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import dataclass
-from typing import Literal, TypeAlias
+from typing import Literal
 
 from pytest_bdd import parsers, step
 
 from clusterspec.findings.ref import Ref
 
-Arguments: TypeAlias = Mapping[str, str]
+type Arguments = Mapping[str, str]
 """A step's named groups, its "docstring", and its "datatable" as tab-separated lines. An omitted one is empty."""
-Area: TypeAlias = Literal[
+type Area = Literal[
     "Browser", "HTTP", "Network", "Kubernetes", "Nodes", "Vault and metrics", "Existing data", "Clean-up"
 ]
 

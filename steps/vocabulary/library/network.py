@@ -4,7 +4,6 @@ import re
 from collections.abc import Callable, Iterator, Mapping
 from dataclasses import replace
 from functools import cache
-from typing import TypeAlias
 
 import pytest
 
@@ -32,8 +31,8 @@ from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
 from clusterspec.steps.vocabulary.sentences import VANTAGE_BY_PHRASE, WITHIN_SUFFIX
 from clusterspec.steps.wiring import Wait
 
-StartClientPod: TypeAlias = Callable[[str, Mapping[str, str]], Vantage]
-ResolveSource: TypeAlias = Callable[[str | None], Vantage]
+type StartClientPod = Callable[[str, Mapping[str, str]], Vantage]
+type ResolveSource = Callable[[str | None], Vantage]
 
 _NEW_POD = "a pod in the namespace"
 _SOURCE = "|".join(

@@ -7,10 +7,9 @@ import json
 import re
 import shlex
 from collections.abc import Callable
-from typing import TypeAlias
 from urllib.parse import quote
 
-Lookup: TypeAlias = Callable[[str], object]
+type Lookup = Callable[[str], object]
 """Takes a placeholder's name and returns its value."""
 
 VALUE_NAME = r"[A-Za-z_][\w-]*"

@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Sequence
-from typing import Protocol, TypeAlias
+from typing import Protocol
 
 import pytest
 
@@ -39,8 +39,8 @@ class JobOutcome(Protocol):
     def state(self) -> str: ...
 
 
-RunCronJob: TypeAlias = Callable[[str, str, Timeouts], JobOutcome | None]
-RunInPod: TypeAlias = Callable[[Ref, str, Sequence[str], float], Completed]
+type RunCronJob = Callable[[str, str, Timeouts], JobOutcome | None]
+type RunInPod = Callable[[Ref, str, Sequence[str], float], Completed]
 
 
 def parse_ref(kind: str, name: str) -> Ref:

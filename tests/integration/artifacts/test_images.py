@@ -6,14 +6,18 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
-from clusterspec.compat import libraries as compat_libraries
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning.lab.artifacts import conda, tools
 from clusterspec.provisioning.lab.images import definitions, preload_images, staging
+from clusterspec.provisioning.lab.images.libraries import list_shared_libraries
 from clusterspec.provisioning.lab.images.staging import ImageSources
 from tests.unit.artifacts.test_images import binaries, define, seed
 
 __all__ = ["binaries", "seed"]
+
+
+def list_libraries(program, system=Path("/")):
+    return tuple(Path(str(library)) for library in list_shared_libraries(program, system))
 
 
 def test_a_layer_contains_the_defined_files_with_zeroed_timestamps(tmp_path: Path, binaries: Path) -> None:
@@ -51,9 +55,7 @@ def test_a_linked_program_brings_its_libraries_unless_the_base_has_them(
     define(tmp_path / "images", "a", 'files = [{ host = "/bin/ls", to = "/bin/ls" }]')
     define(tmp_path / "images", "b", 'base = "a"\nfiles = [{ host = "/bin/ls", to = "/ls" }]')
     plan = staging.plan_copies(definitions.load(tmp_path / "images"), ImageSources(binaries, {}))
-    assert {"/bin/ls", *map(str, compat_libraries.of(Path("/bin/ls")))} == {
-        str(copy.to) for copy in plan["a"]
-    }
+    assert {"/bin/ls", *map(str, list_libraries(Path("/bin/ls")))} == {str(copy.to) for copy in plan["a"]}
     assert [copy.to for copy in plan["b"]] == [PurePosixPath("/ls")]
     assert all(copy.source == Path(copy.to).resolve() for copy in plan["a"])
 
@@ -61,23 +63,21 @@ def test_a_linked_program_brings_its_libraries_unless_the_base_has_them(
 def test_static_binaries_and_scripts_have_no_libraries(tmp_path: Path) -> None:
     (tmp_path / "script").write_text("#!/bin/sh\n")
     assert (
-        compat_libraries.of(tmp_path / "script")
-        == compat_libraries.of(tools.system() / "bin/busybox", tools.system())
+        list_libraries(tmp_path / "script")
+        == list_libraries(tools.system() / "bin/busybox", tools.system())
         == ()
     )
 
 
 def test_the_dynamic_loader_is_listed_for_a_program_that_needs_no_other_library():
-    assert compat_libraries.of(conda.programs("kustomize") / "kustomize") == (
-        Path("/lib64/ld-linux-x86-64.so.2"),
-    )
+    assert list_libraries(conda.programs("kustomize") / "kustomize") == (Path("/lib64/ld-linux-x86-64.so.2"),)
 
 
 def test_a_missing_shared_library_is_reported(tmp_path: Path) -> None:
     program = tmp_path / "program"
     program.write_bytes(Path("/bin/ls").read_bytes().replace(b"libselinux.so.1", b"libselinux.so.9"))
     with pytest.raises(UserError, match=r"libselinux\.so\.9 => not found"):
-        compat_libraries.of(program)
+        list_libraries(program)
 
 
 def test_preloaded_containerd_root_shares_blobs_and_copies_databases(seed: Path, tmp_path: Path) -> None:

@@ -2,28 +2,20 @@
 
 from pathlib import Path
 
-import pytest
-
+from clusterspec.cli import main
 from clusterspec.inventory import load
-from clusterspec.inventory.__main__ import main
 from tests.unit.discovery import paper
 from tests.unit.discovery.measure import LAB
 
 
-def test_a_draft_without_an_api_vip_loads(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
+def test_a_draft_without_an_api_vip_loads(tmp_path: Path) -> None:
     built = paper.built(load(LAB), tmp_path)
     # Without a zone and Ingresses, nothing but the API is asked.
     objects = paper.Objects(
         {key: item for key, item in built.items() if item["kind"] in {"Node", "IPAddressPool"}}
     )
     with paper.served(objects, tmp_path):
-        options = [
-            "discover",
-            f"--kubeconfig={tmp_path / 'kubeconfig'}",
-            f"--output={tmp_path / 'mine.toml'}",
-        ]
+        options = ["init", str(tmp_path / "suite"), f"--kubeconfig={tmp_path / 'kubeconfig'}"]
         assert main(options) == 0
-    assert load(tmp_path / "mine.toml").vips.api is None
-    assert "# [vips]: not found. Where to look:" in (tmp_path / "mine.toml").read_text()
-    assert main(options) == 2
-    assert "exists, and may have your changes" in capsys.readouterr().err
+    assert load(tmp_path / "suite/inventory.toml").vips.api is None
+    assert "# [vips]: not found. Where to look:" in (tmp_path / "suite/inventory.toml").read_text()

@@ -12,8 +12,10 @@ from pathlib import Path
 import pytest
 import yaml
 
+from clusterspec import cli, suites
+from clusterspec.cli.output import Status
 from clusterspec.inventory.nightly import Budgets
-from clusterspec.nightly import __main__, command, memory, metrics, session
+from clusterspec.nightly import command, memory, metrics, session
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from tests.architecture.code import ROOT
@@ -82,6 +84,10 @@ def test_systemd_service_stays_below_the_exposure_threshold(units: Path) -> None
     assert "Overall exposure" in analyze("security", "--offline=true", f"--threshold={EXPOSED}", service)
 
 
+def parse(words):
+    return cli.parser().read(["nightly", *words])
+
+
 def test_the_service_starts_a_command_that_exists(units: Path, tmp_path: Path) -> None:
     text = (units / "clusterspec-nightly@.service").read_text()
     (line,) = re.findall(r"^ExecStart=(.*) \$OPTIONS$", text, re.MULTILINE)
@@ -89,8 +95,8 @@ def test_the_service_starts_a_command_that_exists(units: Path, tmp_path: Path) -
     assert program == str(tmp_path / PLACE / ".venv/bin/python")
     assert f"\nWorkingDirectory={tmp_path / PLACE}\n" in text.replace("%%", "%")
     assert module == "clusterspec.nightly"
-    given = __main__._build_parser(ROOT).parse_args([*arguments, "--tier=all", "--confirm-target=core"])
-    assert given.tier in PROFILES
+    given = parse([*arguments, "--profile=all", "--confirm-target=core"])
+    assert given.profile in PROFILES
 
 
 def test_an_inventory_that_is_missing_is_one_clear_error(tmp_path: Path) -> None:
@@ -138,24 +144,25 @@ def test_cronjob_pods_run_their_shard_and_are_retried_only_after_an_eviction(tmp
     assert module == "clusterspec.nightly"
     numbers = range(job["completions"])
     given = [" ".join(arguments).replace("$(JOB_COMPLETION_INDEX)", str(each)) for each in numbers]
-    shards = [
-        __main__._build_parser(ROOT).parse_args(each.replace("$(NIGHT)", "a").split()).shard for each in given
-    ]
+    shards = [command.parse_shard(parse(each.replace("$(NIGHT)", "a").split()).shard) for each in given]
     assert [each.number for each in shards] == [0, *(each.number for each in shards[0].others)]
     assert job["parallelism"] == job["completions"], "pod 0 waits for the others"
     assert cronjob["spec"]["startingDeadlineSeconds"] >= 3600, "or a late controller manager skips a night"
 
     evicted, ended = job["podFailurePolicy"]["rules"]
     assert (evicted["action"], ended["action"]) == ("Ignore", "FailIndex")
-    assert ended["onExitCodes"]["values"] == [each for each in Outcome if each]
-    assert __main__.INTERRUPTED not in ended["onExitCodes"]["values"]
+    assert ended["onExitCodes"]["values"] == [*(each for each in Outcome if each), Status.USAGE]
+    assert Status.INTERRUPTED not in ended["onExitCodes"]["values"]
     assert job["template"]["spec"]["terminationGracePeriodSeconds"] > session.GRACE_SECONDS
 
 
 def test_pod_index_selects_the_inventory_and_shard() -> None:
-    words = "--inventory=a.toml --inventory=b.toml --run-dir=out --shard={}/2@n"
-    given = [__main__._parse_arguments(ROOT, words.format(index).split()) for index in range(6)]
-    assert [(str(each.inventory), str(each.run_dir), each.shard.number) for each in given] == [
+    files = [Path("a.toml"), Path("b.toml")]
+    given = [
+        command.select_inventory(files, command.parse_shard(f"{index}/2@n"), Path("out"))
+        for index in range(6)
+    ]
+    assert [(str(file), str(run_dir), shard.number) for file, shard, run_dir in given] == [
         (f"{name}.toml", f"out/{name}", number) for name in "ab" for number in range(3)
     ]
 
@@ -171,8 +178,7 @@ def test_pod_index_selects_the_inventory_and_shard() -> None:
 def test_ambiguous_inventory_or_out_of_range_shard_index_is_refused(
     words: str, error: str, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    with pytest.raises(SystemExit, match="2"):
-        __main__._parse_arguments(ROOT, ["--inventory=a.toml", *words.split()])
+    assert cli.main(["nightly", "--inventory=a.toml", *words.split()]) == Status.USAGE
     assert error in capsys.readouterr().err
 
 
@@ -198,4 +204,10 @@ def test_lab_ci_workflow_runs_a_valid_nightly_command() -> None:
     steps = yaml.safe_load((CI / "lab.yaml").read_text())["jobs"]["lab"]["steps"]
     (line,) = (step["run"] for step in steps if step.get("name") == "Run the specification")
     assert line.startswith(".venv/bin/python -m clusterspec.nightly ")
-    assert __main__._build_parser(ROOT).parse_args(shlex.split(line)[3:]).tier == "all"
+    assert parse(shlex.split(line)[3:]).profile == "all"
+
+
+def test_the_entry_point_of_installed_jobs_is_the_nightly_command(tmp_path):
+    command = [*suites.get_python_command(), "-m", "clusterspec.nightly", "--inventory=absent.toml"]
+    done = subprocess.run(command, cwd=tmp_path, capture_output=True, text=True, check=False)
+    assert (done.returncode, "absent.toml" in done.stderr) == (Status.USAGE, True)

@@ -16,7 +16,7 @@ __all__ = ["write"]
 def test_systemd_accepts_the_units_and_they_run_the_installed_package(write, tmp_path):
     file = described(tmp_path / 'my "100%" $cluster')
     status, said = write(
-        file, "--at=3:30", "--time-zone=Europe/Berlin", "--tier=all", "--confirm-target=core"
+        file, "--at=3:30", "--time-zone=Europe/Berlin", "--profile=all", "--confirm-target=core"
     )
     assert status == 0, said
     assert "no heartbeat was sent" in said

@@ -11,8 +11,8 @@ import pytest
 import tomli_w
 
 from clusterspec import rbac as rights
+from clusterspec.cli import main
 from clusterspec.inventory import load
-from clusterspec.inventory.__main__ import main
 from clusterspec.inventory.services import Acme
 from clusterspec.preflight import checks, table
 from clusterspec.preflight.required_programs import REQUIRED_PROGRAMS
@@ -152,7 +152,7 @@ def test_preflight_command_collects_the_scenarios_and_their_prerequisites(
             return found[0]
 
     monkeypatch.setattr("clusterspec.cli.preflight.ScenarioCollector", Kept)
-    assert main(["check", str(cluster[0])]) == 0
+    assert main(["run", "--preflight", f"--inventory={cluster[0]}"]) == 0
     said = capsys.readouterr().out
     first, *_, last = said.splitlines()
     assert first.startswith("0 missing; the inventory supports")
@@ -169,7 +169,7 @@ def test_minimal_roles_are_printed_with_the_secret_names_from_the_inventory(
     (rights.FOLDER / rights.RECORDED_FILE).write_text(
         rights.format_permissions({"conformance": {"vault-has-peers": needed}})
     )
-    assert main(["rights", str(cluster[0])]) == 0
+    assert main(["report", "rights", f"--inventory={cluster[0]}"]) == 0
     said = capsys.readouterr().out
     assert "resourceNames: [instance-unseal-keys]" in said
     assert "resources: [nodes]" in said
@@ -179,7 +179,7 @@ def test_an_invalid_inventory_is_reported_with_all_its_errors(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "mine.toml").write_text("schema = 2\n")
-    assert main(["check", str(tmp_path / "mine.toml")]) == 2
+    assert main(["run", "--preflight", f"--inventory={tmp_path / 'mine.toml'}"]) == 4
     assert "mine.toml: schema: found 2; allowed: 1" in capsys.readouterr().err
 
 

@@ -35,8 +35,8 @@ esac""",
 case $* in
 *host_check.py) [ -z "${UNFIT:-}" ] || { echo "$UNFIT" >&2; exit 1; } ;;
 *"host_check.py --minimal") echo "host_check --minimal" >>"$TOP/calls"; [ -z "${UNFIT:-}" ] ;;
+*conda.install*helm) echo "conda all" >>"$TOP/calls" ;;
 *conda.install*) echo "conda kubectl" >>"$TOP/calls" ;;
-*--tools*) echo "conda all" >>"$TOP/calls" ;;
 *"import ensurepip") exit "${ENSUREPIP_STATUS:-0}" ;;
 *"< (3, 15)"*) [ -z "${IS_OLD:-}" ] ;;
 *print*) echo python3.15-venv ;;
@@ -123,28 +123,6 @@ def test_an_older_python_is_refused_and_the_environment_is_kept(machine: Machine
     done = machine.setup("python", IS_OLD="yes")
     assert (done.returncode, done.stderr.splitlines()[0]) == (1, "error: python is older than 3.15")
     assert (old_venv / "lib/python3.11/module.py").exists()
-
-
-@pytest.mark.parametrize(("is_old", "status"), [("", 0), ("yes", 1)], ids=["new Python", "old Python"])
-def test_decisions_hook_replaces_an_older_environment_only_with_a_new_python(
-    machine, old_venv, is_old, status
-):
-    venv = old_venv.rename(machine.top / ".venv")
-    (machine.top / "venv").mkdir()  # where the stub of pip looks for uv's lock
-    (machine.top / "venv/uv.lock").touch()
-    hook = shutil.copytree(paths.ROOT / "hooks", machine.top / "hooks") / "decisions"
-    environment = {
-        "PATH": str(machine.top / "bin"),
-        "TOP": str(machine.top),
-        "PYTHON": "python",
-        "IS_OLD": is_old,
-    }
-    done = subprocess.run(
-        [shutil.which("bash"), hook], env=environment, capture_output=True, text=True, check=False
-    )
-    assert done.returncode == status, done.stderr
-    assert ("python is older than 3.15" in done.stderr) == bool(is_old)
-    assert (venv / "lib/python3.11").exists() == bool(is_old)
 
 
 def test_setup_falls_back_to_pip_and_does_not_mark_a_failure_as_ready(machine: Machine) -> None:

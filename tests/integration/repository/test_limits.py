@@ -9,13 +9,13 @@ import yaml
 from hypothesis import HealthCheck, given, settings
 from hypothesis import strategies as st
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository import audit as auditing
 from clusterspec.repository import listing
 from clusterspec.repository.decision import Decision
 from clusterspec.repository.reading import limits, programs, yamls
 from clusterspec.repository.reading.kustomizations import to_builtin_types
 from clusterspec.repository.reading.substitution import Variables
-from clusterspec.repository.values import walk_values
 from clusterspec.repository.waivers import Waivers
 from tests.unit.repository.made import checked, config_map, flux, repository, resources, with_flux
 

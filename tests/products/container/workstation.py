@@ -16,7 +16,6 @@ import pytest
 
 from clusterspec import paths
 from clusterspec.provisioning.lab.artifacts import build, conda
-from clusterspec.provisioning.lab.artifacts.__main__ import _TOOLS
 from tests.products.container import base_image
 from tests.products.throwaway import debian, engine
 
@@ -119,7 +118,11 @@ def _list_cache_entries(variants: Sequence[str]) -> list[Path]:
     """Return the cache entries that the set-up and the lab would download or build."""
     built = build.ensure(variants=variants)
     return [
-        *(built.system.parent, built.image_seed.parent, *map(conda.programs, _TOOLS)),
+        *(
+            built.system.parent,
+            built.image_seed.parent,
+            *map(conda.programs, ("kubectl", "kustomize", "helm")),
+        ),
         *(row.entry for row in build.status(variants=variants)),
     ]
 

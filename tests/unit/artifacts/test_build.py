@@ -7,6 +7,7 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.cli import main
 from clusterspec.provisioning.lab.artifacts import (
     build,
     cache,
@@ -16,7 +17,6 @@ from clusterspec.provisioning.lab.artifacts import (
     source,
     toolchain,
 )
-from clusterspec.provisioning.lab.artifacts.__main__ import main
 from clusterspec.provisioning.lab.artifacts.lanes import Lanes
 from clusterspec.provisioning.lab.artifacts.progress import State, Task, Tick, silent
 
@@ -71,7 +71,7 @@ def test_built_binaries_are_renamed_to_their_pinned_names(tmp_path: Path) -> Non
 
 
 def test_an_unknown_artifact_is_one_clear_error(capsys: pytest.CaptureFixture[str]) -> None:
-    assert main(["--only", "nothing"]) == 1
+    assert main(["lab", "cache", "--only", "nothing"]) == 4
     assert capsys.readouterr().err.startswith("error: no artifact is called 'nothing'\n  to do: use one of")
 
 

@@ -56,12 +56,12 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "returns a client that has sent nothing",
         "test_kubernetes.py",
     ),
-    "probes.dns.transports": ("reads the type of the vantage point", "test_dns.py"),
-    "probes.expiry.read_kubeconfig_validity": ("reads the kubeconfig", "test_expiry.py"),
-    "probes.git.run": ("returns what git has said, for its caller to read", "test_refusals.py"),
-    "probes.http.session": ("returns a client that has sent nothing", "test_http.py"),
-    "probes.node.pod_host": ("returns a host that has run nothing", "test_node.py"),
-    "probes.node.shell_host": ("returns a host that has run nothing", "test_node.py"),
+    "probes.nameservers.dns.transports": ("reads the type of the vantage point", "test_dns.py"),
+    "probes.pki.expiry.read_kubeconfig_validity": ("reads the kubeconfig", "test_expiry.py"),
+    "probes.gitops.git.run": ("returns what git has said, for its caller to read", "test_refusals.py"),
+    "probes.web.http.session": ("returns a client that has sent nothing", "test_http.py"),
+    "probes.nodes.node.pod_host": ("returns a host that has run nothing", "test_node.py"),
+    "probes.nodes.node.shell_host": ("returns a host that has run nothing", "test_node.py"),
     "probes.observability.deliveries.inbox": (
         "returns a client that has sent nothing",
         "test_observability.py",
@@ -71,7 +71,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "returns a vantage point that has sent nothing",
         "test_planned_applications.py",
     ),
-    "probes.pools.dial_from": ("changes a client that has sent nothing", "test_http.py"),
+    "probes.network.pools.dial_from": ("changes a client that has sent nothing", "test_http.py"),
     "probes.recovery.admission.report_rejected_pods": (
         "lists by `snapshots.take`, and only after a refusal",
         "test_recovery.py",
@@ -88,7 +88,10 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "returns a client that has sent nothing",
         "test_vault.py",
     ),
-    "probes.sessions.open_session": ("returns a connection, on which nothing was sent", "test_sessions.py"),
+    "probes.web.sessions.open_session": (
+        "returns a connection, on which nothing was sent",
+        "test_sessions.py",
+    ),
 }
 """Functions without an outcome of their own: why, and their test in `tests/{unit,integration}/probes`."""
 LEGITIMATE: Mapping[tuple[str, str], str] = {
@@ -107,13 +110,19 @@ LEGITIMATE: Mapping[tuple[str, str], str] = {
     ): "an API server answers so for a node that is down",
     ("probes.observability.shipping.container_logs", "page of a proxy"): "the log itself, which is any text",
     ("probes.planned.read_command_output", "*"): "the output itself, which the scenario compares",
-    ("probes.talos.extensions", "*"): "the scenario requires the planned names",
+    ("probes.nodes.talos.extensions", "*"): "the scenario requires the planned names",
     ("probes.nameservers.lookup.resolve_at_server", "*"): "its steps require an address; none is a failure",
     ("probes.oidc.authentik.asks", "*"): "the page is then read as a refusal",
-    ("probes.resolvers.resolvers", "*"): "no nameserver in the file is itself the fault",
-    ("probes.usage.top_nodes", "*"): "the scenario compares the names with those of the inventory",
-    ("probes.vault.try_call", "*"): "it returns the answer itself, which the other functions read",
-    ("probes.vault.accepts_role", "403"): "the scenario requires that an unknown role is not accepted",
+    ("probes.nameservers.resolvers.resolvers", "*"): "no nameserver in the file is itself the fault",
+    ("probes.cluster.usage.top_nodes", "*"): "the scenario compares the names with those of the inventory",
+    (
+        "probes.secret_stores.vault.try_call",
+        "*",
+    ): "it returns the answer itself, which the other functions read",
+    (
+        "probes.secret_stores.vault.accepts_role",
+        "403",
+    ): "the scenario requires that an unknown role is not accepted",
 }
 """Answers that are bad for other functions only."""
 

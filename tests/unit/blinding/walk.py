@@ -15,7 +15,6 @@ from typing import Any
 import dns.message
 
 from clusterspec import applications, probes
-from clusterspec.compat import table as former
 from clusterspec.inventory import RelyingParty
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.access import Identity
@@ -150,7 +149,7 @@ def modules() -> Iterator[ModuleType]:
 def functions() -> Mapping[str, Callable[..., object]]:
     """All public functions that observe, by "MODULE.NAME"."""
     return {
-        f"{former.stored(module.__name__)}.{name}": function
+        f"{module.__name__.removeprefix('clusterspec.')}.{name}": function
         for module in modules()
         for name, function in vars(module).items()
         if inspect.isfunction(function)

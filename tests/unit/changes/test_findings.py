@@ -8,17 +8,39 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.cli import saved_runs
-from clusterspec.compat.gate import compared
-from clusterspec.nightly import command
 from clusterspec.nightly.judged_run import evaluate_saved_run
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.reports import history, terminal
-from clusterspec.reports.model import Cause, Verdict
+from clusterspec.reports.model import Cause, Run, Scenario, Step, Verdict
 from clusterspec.reports.recorder import Recorder
 from clusterspec.verify import gate
 from tests.unit.reports.made import earlier, pins, run, scenario
 
 WIKI, SHOP = (Cause(f"Deployment {name}/web", "CrashLoopBackOff") for name in ("wiki", "shop"))
+
+
+def as_run(past):
+    """Expand a run summary into the minimal `Run` that the upgrade gate can evaluate."""
+    scenarios = (
+        Scenario(
+            scenario,
+            "",
+            past.names[scenario],
+            verdict,
+            reason=verdict.value,
+            tags=("planned",) if verdict.value == "planned" else (),
+            steps=(Step(keyword="Then", text=past.names[scenario], verdict=verdict),),
+            diagnosis=tuple(
+                Cause(finding.object, finding.reason)
+                for finding in past.findings
+                if scenario in finding.scenarios
+            ),
+        )
+        for scenario, verdict in past.verdicts.items()
+    )
+    return Run(
+        past.id, past.cluster, past.target, past.started, finished=past.started, scenarios=(*scenarios,)
+    )
 
 
 def crashing(*causes, verdict=Verdict.FAIL, day=1):
@@ -69,7 +91,7 @@ def crashing(*causes, verdict=Verdict.FAIL, day=1):
 def test_upgrade_gate_is_red_only_for_a_new_finding(before, after, outcome, words):
     found, said = gate.evaluate_upgrade(before, after)
     assert (found, words in said) == (outcome, True), said
-    assert compared(earlier(before), earlier(after))[0] is outcome
+    assert gate.evaluate_upgrade(as_run(earlier(before)), as_run(earlier(after)))[0] is outcome
 
 
 def test_upgrade_gate_is_red_if_an_old_finding_breaks_a_passing_scenario():
@@ -114,7 +136,7 @@ def test_upgrade_gate_compares_the_after_run_with_the_saved_before_run(tmp_path,
         shard=None,
     )
     statuses = [gate.run(order, step).status for step in ("after", "before")]
-    assert [*statuses, command.run(order, step="after").status] == [2, 0, 1], "the last is a former spelling"
+    assert [*statuses, gate.run(order, "after").status] == [2, 0, 1]
     assert capsys.readouterr().out.splitlines() == [
         "home: there is no run from before the upgrade: begin with --gate=before",
         "home: upgrade: 1 scenario that pass now must pass afterwards",

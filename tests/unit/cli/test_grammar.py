@@ -8,7 +8,6 @@ import pytest
 from clusterspec import paths
 from clusterspec.cli import COMMANDS, main, parser, parsing
 from clusterspec.cli.output import Failure, Status, run_handler
-from clusterspec.compat.entries import formerly
 from clusterspec.inventory.problem import Refusal, UserError
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -100,25 +99,25 @@ def unreachable():
 
 
 @pytest.mark.parametrize(
-    ("error", "status", "former"),
+    ("error", "status"),
     [
-        (AssertionError("it never happened"), 1, 1),
-        (CannotObserve("the API", "here", "refused"), 2, 1),
-        (unreachable(), 2, 1),
-        (Refusal("no consent", "give it"), 3, 1),
-        (UserError("a wrong file", "correct it"), 4, 1),
-        (PermissionError(13, "Permission denied", "/x"), 4, 1),
-        (ImportError(name="apprise"), 4, 1),
-        (Failure("red", Status.RED), 1, 1),
-        (KeyboardInterrupt(), 130, 130),
+        (AssertionError("it never happened"), 1),
+        (CannotObserve("the API", "here", "refused"), 2),
+        (unreachable(), 2),
+        (Refusal("no consent", "give it"), 3),
+        (UserError("a wrong file", "correct it"), 4),
+        (PermissionError(13, "Permission denied", "/x"), 4),
+        (ImportError(name="apprise"), 4),
+        (Failure("red", Status.RED), 1),
+        (KeyboardInterrupt(), 130),
     ],
 )
-def test_each_error_type_maps_to_its_exit_status(error, status, former):
+def test_each_error_type_maps_to_its_exit_status(error, status):
     def fails(_given):
         raise error
 
     given = parser().read(["faults", "list"])
-    assert (run_handler(fails, given), formerly(fails, given)) == (status, former)
+    assert run_handler(fails, given) == status
 
 
 def test_unexpected_exception_propagates_with_its_traceback():

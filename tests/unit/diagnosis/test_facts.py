@@ -16,8 +16,7 @@ import execnet
 import pytest
 
 from clusterspec import probes
-from clusterspec.compat import table as former
-from clusterspec.diagnosis import facts
+from clusterspec.diagnosis import fact_types, facts
 from clusterspec.findings.finding import Evidence, Finding
 from clusterspec.findings.path import Link
 from clusterspec.findings.ref import Ref
@@ -50,8 +49,8 @@ LEFT_OUT = {
     "probes.cluster.kubeconfig._Copy": "a file in memory, no observation",
     "probes.cluster.labs.Guard": "a way to look",
     "probes.deadlines._State": "the load monitor of this process, no observation",
-    "probes.etcd.Certificates": "files of the caller, no observation",
-    "probes.git.Remote": "given by the caller, with the files of its login",
+    "probes.cluster.etcd.Certificates": "files of the caller, no observation",
+    "probes.gitops.git.Remote": "given by the caller, with the files of its login",
     "probes.network.cilium.Agents": "a way to look",
     "probes.network.socks.Proxied": "a way to look",
     "probes.nodes.system.NodeSystem": "a way to look",
@@ -69,7 +68,7 @@ LEFT_OUT = {
     "probes.oidc.offers.Outline": "within one probe",
     "probes.oidc.signin.LoginPage": "of its page only the status is recorded",
     "probes.oidc.tokens.Client": "given by the caller, with its secret",
-    "probes.pinned.Pinned": "a way to look",
+    "probes.network.pinned.Pinned": "a way to look",
     "probes.oidc.relying_party.Access": "given by the caller, with its secret",
     "probes.recovery.changes.Value": "within one probe, with a secret",
     "probes.recovery.databases.Login": "within one probe, with a password",
@@ -82,9 +81,9 @@ LEFT_OUT = {
     "probes.tailnet.client.Client": "a way to look",
     "probes.tailnet.headscale.Headscale": "a way to look",
     "probes.tailnet.survey.Survey": "a way to look",
-    "probes.transfer._Received": "within one probe",
+    "probes.nameservers.transfer._Received": "within one probe",
     "probes.vantage.Limited": "a way to look",
-    "probes.vault.VaultClient": "a way to look",
+    "probes.secret_stores.vault.VaultClient": "a way to look",
     "probes.web.exchange.Endpoint": "a way to look",
     "probes.web.redirects.Hop": "within one probe",
 }
@@ -99,7 +98,7 @@ def kinds() -> Iterator[type]:
 
 
 def name(kind: type) -> str:
-    return f"{former.stored(kind.__module__)}.{kind.__qualname__}"
+    return f"{kind.__module__.removeprefix('clusterspec.')}.{kind.__qualname__}"
 
 
 KINDS = [kind for kind in dict.fromkeys(kinds()) if name(kind) not in LEFT_OUT]
@@ -107,6 +106,7 @@ KINDS = [kind for kind in dict.fromkeys(kinds()) if name(kind) not in LEFT_OUT]
 
 def made(hint: Any) -> Any:  # noqa: C901, PLR0911 - a table
     """A value of a type, not an empty one."""
+    hint = getattr(hint, "__value__", hint)
     origin, arguments = typing.get_origin(hint), typing.get_args(hint)
     if origin in (typing.Union, types.UnionType):
         return made(arguments[0])
@@ -209,27 +209,9 @@ def test_an_object_reference_stored_as_text_is_decoded_as_a_reference() -> None:
     assert (read.target.kind, read.target.name) == ("Secret", "web")
 
 
-@pytest.mark.parametrize(
-    ("kind", "fields"),
-    [
-        ("probes.findings.Finding", {"object": "Node a", "evidence": ["log: no memory"], "warning": True}),
-        (
-            "health.model.Defect",
-            {
-                "object": {
-                    "type": "health.model.Ref",
-                    "fields": {"kind": "Node", "namespace": "", "name": "a"},
-                },
-                "evidence": [
-                    {"type": "health.model.Evidence", "fields": {"source": "log", "text": "no memory"}}
-                ],
-                "level": "warning",
-            },
-        ),
-    ],
-)
-def test_a_finding_stored_by_an_earlier_release_is_decoded(kind: str, fields: dict[str, Any]) -> None:
-    (read,) = facts.find_instances([{"type": kind, "fields": {"reason": "OOMKilled", **fields}}], Finding)
+def test_a_finding_stored_by_an_earlier_release_is_decoded():
+    fields = {"reason": "OOMKilled", "object": "Node a", "evidence": ["log: no memory"], "warning": True}
+    (read,) = facts.find_instances([{"type": "probes.findings.Finding", "fields": fields}], Finding)
     assert (read.object.name, read.rule, read.warning) == ("a", OOM_KILLED, True)
     assert read.evidence == ("log: no memory",)
 
@@ -272,3 +254,20 @@ def test_an_unknown_or_outdated_type_decodes_to_none(document: Any) -> None:
 def test_an_unsupported_value_is_encoded_as_text_and_a_set_as_a_sorted_list() -> None:
     assert facts.encode(range(3)) == "range(0, 3)"
     assert facts.encode({2, 1}) == [1, 2]
+
+
+def test_a_type_is_stored_without_its_module():
+    assert facts.encode(Refused())["type"] == "Refused"
+
+
+def test_a_class_of_a_user_is_not_decoded_as_ours_of_the_same_name():
+    own = dataclasses.make_dataclass("Refused", [])
+    assert again(own()) is None
+    assert not facts.has_outdated_types(facts.encode([own(), Refused(), b"x"]))
+    assert facts.has_outdated_types([{"type": "health.model.Defect", "fields": {}}])
+
+
+def test_no_two_classes_have_the_same_name_and_fields():
+    for name in fact_types._index_classes():
+        shapes = [fact_types.list_stored_fields(kind) for kind in fact_types._iter_classes(name)]
+        assert len(shapes) == len(set(shapes)), name

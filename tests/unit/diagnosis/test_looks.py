@@ -164,7 +164,7 @@ def test_a_saved_run_is_converted_to_a_recording(tmp_path: Path) -> None:
     assert found is not None
     assert found["handwritten"] is False
     assert [each["id"] for each in found["scenarios"]] == ["storage-class-default"]
-    assert [each["type"] for each in found["looks"]] == ["diagnosis.chapters.storage.Look"]
+    assert [each["type"] for each in found["looks"]] == ["Observations"]
     assert recording(run(red), tmp_path, discover()["rwo_rolled"]) is None
 
 

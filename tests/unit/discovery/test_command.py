@@ -1,10 +1,10 @@
-"""`python -m inventory discover`."""
+"""`clusterspec init` with wrong arguments."""
 
 from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.__main__ import main
+from clusterspec.cli import main
 
 
 @pytest.mark.parametrize("option", ["--kubeconfig=nowhere", "--repository=nowhere"])
@@ -12,5 +12,5 @@ def test_nonexistent_input_path_is_named_in_the_error(
     option: str, tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "kubeconfig").write_text("what is this?")
-    assert main(["discover", f"--kubeconfig={tmp_path / 'kubeconfig'}", option]) == 2
+    assert main(["init", str(tmp_path / "suite"), f"--kubeconfig={tmp_path / 'kubeconfig'}", option]) == 4
     assert "nowhere" in capsys.readouterr().err

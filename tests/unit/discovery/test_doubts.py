@@ -67,14 +67,14 @@ def provider(tmp_path, monkeypatch):
 
 def test_provider_host_is_chosen_by_the_login_redirect(provider):
     found = provider(logins.healthy(), *BOTH)
-    assert (found[HOST].value, found[HOST].is_to_check) == (PROVIDER, False)
+    assert (found[HOST].value, found[HOST].needs_review) == (PROVIDER, False)
     assert found["identity.issuer"].value.startswith(f"https://{PROVIDER}/")
 
 
 def test_provider_host_is_chosen_by_a_client_setting(provider):
     client = program("wiki", "wiki", OIDC=f"https://{PROVIDER}/application/o/wiki/", URL=FRONT)
     found = provider({}, *BOTH, client)
-    assert (found[HOST].value, found[HOST].is_to_check) == (PROVIDER, False)
+    assert (found[HOST].value, found[HOST].needs_review) == (PROVIDER, False)
 
 
 def test_provider_host_without_evidence_is_a_guess_that_lists_all_candidates(provider, tmp_path):

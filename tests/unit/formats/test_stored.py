@@ -16,6 +16,7 @@ import jsonschema
 import pytest
 
 from clusterspec import paths
+from clusterspec.cli import main
 from clusterspec.faults import journal as fault_journal
 from clusterspec.faults import old_journals as former_faults
 from clusterspec.fixtures import faults, pins
@@ -24,7 +25,6 @@ from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import events
 from clusterspec.provisioning.rebuild.journal import Journal
 from clusterspec.reports import attachments, codec, history, node_ids, results, store
-from clusterspec.reports.__main__ import main
 from clusterspec.reports.model import Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
 
@@ -96,7 +96,7 @@ def test_reevaluated_run_of_an_earlier_release_keeps_its_verdicts_and_causes(sto
     green.write_text(
         json.dumps(json.loads(green.read_text()) | {"selection": ""})
     )  # only full runs are compared with
-    assert main([str(stored / "out")]) == 1
+    assert main(["report", str(stored / "out")]) == 1
     found = json.loads((stored / "out/results.json").read_text())
     assert {each["id"]: each["verdict"] for each in found["scenarios"]} == {RED: "fail", GREEN: "pass"}
     assert (found["changes"]["broke"], found["changes"]["appeared"], found["changes"]["vanished"]) == (
@@ -114,7 +114,7 @@ def test_reevaluated_run_of_an_earlier_release_keeps_its_verdicts_and_causes(sto
 
 def test_runs_of_two_earlier_releases_share_one_history(tmp_path):
     out = unpacked(OLD, tmp_path) / "out"
-    assert main(["import", str(unpacked(OLDER, tmp_path) / "out"), f"--out={out}"]) == 0
+    assert main(["report", "import", str(unpacked(OLDER, tmp_path) / "out"), f"--run-dir={out}"]) == 0
     runs = history.query_index(out, lambda index: index.runs("home", "home"))
     assert [each.verdicts[RED] for each in runs] == [Verdict.FAIL, Verdict.PASS] * 2
     assert [each.causes for each in runs] == [{RED: "etcd-quorum-lost"}, {}, {RED: "static-ip-lost"}, {}]

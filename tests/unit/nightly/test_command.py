@@ -41,7 +41,7 @@ def test_test_channels_option_reports_its_results_as_json(tmp_path, capsys, chec
         ("--inventory=absent.toml", "absent.toml"),
         ("--inventory=a.toml --shard=1/0@a", "is not I/N@NIGHT"),
         ("--inventory=a.toml --shard=1/2@../a", "is not I/N@NIGHT"),
-        ("--tier=smok", "did you mean smoke"),
+        ("--profile=smok", "did you mean smoke"),
         ("--gate=before --test-channels", "not allowed with"),
         ("instal", "did you mean install"),  # codespell:ignore
     ],

@@ -96,13 +96,8 @@ def test_a_download_of_20_mib_is_complete_by_default(here, web):
     assert len(http.get(here, web.url).body) == 20 * 2**20
 
 
-@pytest.mark.parametrize("body", [b"unhealthy", b"not healthy", b'{"healthy": false}', b"<!-- healthy -->"])
-def test_has_warns_if_release_0_3_0_answered_differently(body):
-    with pytest.warns(UserWarning, match="returned False in clusterspec 0.3.0"):
-        assert Page("https://app.test/", http.Response(200, {}, body)).has("healthy")
-
-
-@pytest.mark.filterwarnings("error")
-@pytest.mark.parametrize(("body", "expected"), [(b"status: healthy", True), (b"status: down", False)])
-def test_has_is_silent_if_both_meanings_agree(body, expected):
+@pytest.mark.parametrize(
+    ("body", "expected"), [(b"status: healthy", True), (b"unhealthy", True), (b"status: down", False)]
+)
+def test_has_finds_a_text_even_inside_a_word(body, expected):
     assert Page("https://app.test/", http.Response(200, {}, body)).has("healthy") is expected

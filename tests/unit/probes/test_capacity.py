@@ -8,8 +8,10 @@ from ipaddress import ip_network
 import pytest
 
 from clusterspec.faults.kinds.certificates import generate_certificate
+from clusterspec.findings.ref import Ref
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import DAY, Level
+from clusterspec.probes.capacity.space import DISK_NEARLY_FULL
 from clusterspec.probes.cluster.etcd import Status
 from tests.unit.probes.listings import api_of, item, named, node, objects_of, secret, workload
 
@@ -19,7 +21,10 @@ START = datetime(2026, 1, 1, tzinfo=UTC).timestamp()
 def nights(*uses, apart=DAY):
     history = {}
     for number, used in enumerate(uses):
-        level, now = Level("Disk d", "space", used, 100, "Full", "Enlarge it."), START + number * apart
+        level, now = (
+            Level(Ref("Disk", "", "d"), "space", used, 100, DISK_NEARLY_FULL, "Enlarge it."),
+            START + number * apart,
+        )
         history = levels.extend_history(history, [level], now)
     return levels.forecast_exhaustion([level], history, now, 21), history[level.name]
 

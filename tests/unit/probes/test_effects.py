@@ -93,7 +93,7 @@ WORKING_DAY = (0, 0, 5, 9, 7, 1)
     ids=["stopped", "a moment", "first weekend", "quiet night", "never flowed", "the usual state by now"],
 )
 def test_a_flow_counts_as_stopped_only_if_its_pause_is_the_longest_of_the_week(amounts, has_ceased):
-    assert bool(every_four_hours(*amounts).ceased()) is has_ceased
+    assert bool(every_four_hours(*amounts).detect_stop()) is has_ceased
 
 
 @pytest.mark.parametrize(
@@ -108,7 +108,7 @@ def test_a_flow_counts_as_stopped_only_if_its_pause_is_the_longest_of_the_week(a
     ids=["flood", "new", "every night", "little", "no past"],
 )
 def test_a_flow_is_runaway_only_if_it_far_exceeds_its_history(amounts, usual):
-    change = every_four_hours(*amounts).ran_away(10, 50)
+    change = every_four_hours(*amounts).detect_surge(10, 50)
     assert (change and change.usual) == usual
 
 

@@ -16,13 +16,13 @@ def answering(monkeypatch, status, body=b""):
 
 @pytest.mark.parametrize(("status", "reasons"), [(200, ["NotRefused"]), (303, []), (403, []), (404, [])])
 def test_a_forbidden_request_is_reported_only_if_it_succeeds(monkeypatch, status, reasons):
-    found = answering(monkeypatch, status).unrefused("a visitor", "read", "GET", "/room", "Close it.")
+    found = answering(monkeypatch, status).check_denied("a visitor", "read", "GET", "/room", "Close it.")
     assert [finding.reason for finding in found] == reasons
 
 
 def test_a_server_error_does_not_count_as_a_refusal(monkeypatch):
     with pytest.raises(Found, match="HTTP 502"):
-        list(answering(monkeypatch, 502).unrefused("a visitor", "read", "GET", "/room", "Close it."))
+        list(answering(monkeypatch, 502).check_denied("a visitor", "read", "GET", "/room", "Close it."))
 
 
 @pytest.mark.parametrize(
@@ -38,5 +38,5 @@ def test_the_proxy_is_blamed_only_for_an_error_that_the_application_did_not_send
     monkeypatch, status, body, advice
 ):
     with pytest.raises(Found) as failure:
-        answering(monkeypatch, status, body).does("find a room", "GET", "/room/%23one")
+        answering(monkeypatch, status, body).request_ok("find a room", "GET", "/room/%23one")
     assert [finding.remediation for finding in failure.value.findings] == [advice]

@@ -91,13 +91,13 @@ def clients(resolver):
 def test_a_wildcard_in_a_search_domain_is_one_finding_even_if_egress_is_blocked(clients):
     for shut in ((), NODES):
         misled = clients(WILDCARD, shut=shut)
-        (found,) = misled.connecting(HOST, 443)
+        (found,) = misled.check_connections(HOST, 443)
         assert (found.object, found.reason) == ("Name *.home.example", "WildcardSearched")
         assert found.message == (
             "pods on every node have the search domain home.example, whose wildcard also matches external hostnames: "
             f"{HOST} is {WRONG} in a pod, and {RIGHT} on its node"
         )
-        assert misled.resolving(HOST) == (found,)
+        assert misled.check_resolution(HOST) == (found,)
 
 
 AUTOPATH = {f"{HOST}.ns.svc.cluster.local.": [("CNAME", f"{HOST}.home.example."), ("A", WRONG)]}
@@ -115,12 +115,12 @@ AUTOPATH = {f"{HOST}.ns.svc.cluster.local.": [("CNAME", f"{HOST}.home.example.")
     ids=["IPv6", "alias", "second domain", "below the wildcard", "autopath"],
 )
 def test_ipv6_cname_and_nested_search_domain_wildcards_are_reported(clients, records, search, domain):
-    (found,) = clients({**PUBLIC, **records}, search).resolving(HOST)
+    (found,) = clients({**PUBLIC, **records}, search).check_resolution(HOST)
     assert (found.object, found.reason) == (f"Name *.{domain}", "WildcardSearched")
 
 
 def test_wildcard_finding_names_only_the_nodes_with_the_search_domain(clients):
-    (found,) = clients(WILDCARD, on=("two",), of_nodes={}).resolving(HOST)
+    (found,) = clients(WILDCARD, on=("two",), of_nodes={}).check_resolution(HOST)
     assert found.message.startswith("pods on two have the search domain home.example")
 
 
@@ -143,14 +143,14 @@ def test_wildcard_finding_names_only_the_nodes_with_the_search_domain(clients):
 )
 def test_harmless_search_domains_and_wildcards_are_not_reported(clients, records, how):
     harmless = clients(records, **how)
-    assert harmless.resolving(HOST) == harmless.connecting(HOST, 443) == ()
+    assert harmless.check_resolution(HOST) == harmless.check_connections(HOST, 443) == ()
 
 
 def test_the_same_failure_on_all_nodes_is_one_finding(clients):
-    (found,) = clients(PUBLIC, shut=NODES).connecting(HOST, 443)
+    (found,) = clients(PUBLIC, shut=NODES).check_connections(HOST, 443)
     assert (found.object, found.reason) == ("PodNetwork of all nodes", "NoEgress")
     assert found.remediation.startswith("Connect to the server from a node.")
-    some = clients(PUBLIC, shut=NODES[:2]).connecting(HOST, 443)
+    some = clients(PUBLIC, shut=NODES[:2]).check_connections(HOST, 443)
     assert [found.object for found in some] == ["Node one", "Node two"]
     pods = {node: Place(0, "", sizes="5 0") for node in NODES}
     (found,) = traffic.find_stalled_downloads(pods, dict.fromkeys(NODES, "192.0.2.1"), 100)
@@ -159,11 +159,13 @@ def test_the_same_failure_on_all_nodes_is_one_finding(clients):
 
 def test_an_unresolvable_hostname_is_reported_as_a_dns_failure_and_not_as_blocked_egress(clients):
     nameless = clients({}, shut=NODES)
-    assert [found.reason for found in nameless.connecting(HOST, 443)] == ["NoEgress"], "nc had an address"
+    assert [found.reason for found in nameless.check_connections(HOST, 443)] == ["NoEgress"], (
+        "nc had an address"
+    )
     for pod in nameless.pods.values():
         pod.complaint = f"nc: bad address '{HOST}'"
-    (found,) = nameless.connecting(HOST, 443)
-    assert (found.reason, nameless.resolving(HOST)) == ("PodCannotResolve", (found,))
+    (found,) = nameless.check_connections(HOST, 443)
+    assert (found.reason, nameless.check_resolution(HOST)) == ("PodCannotResolve", (found,))
 
 
 def test_lookup_falls_back_to_the_next_name_server_and_skips_ip_addresses(resolver):

@@ -12,7 +12,7 @@ import pytest
 from clusterspec.inventory import Credential, Inventory, SecretRef, load
 from clusterspec.inventory.problem import UserError
 from clusterspec.provisioning import credential_files, credentials
-from clusterspec.provisioning.secret import Secret, redact_secrets
+from clusterspec.provisioning.secret import Secret
 
 MINIMAL = Path(__file__).parents[1] / "inventory" / "good" / "minimal.toml"
 VALUE = "canary-5f1d"
@@ -56,11 +56,6 @@ def test_pickling_or_copying_a_secret_raises_without_showing_its_value(serialize
     with pytest.raises(TypeError, match="cannot be pickled") as refused:
         serialize(Secret("a", VALUE))  # type: ignore[operator]
     assert VALUE not in str(refused.value)
-
-
-def test_a_longer_secret_is_redacted_before_a_secret_that_it_contains() -> None:
-    short, long = Secret("short", "abc"), Secret("long", "abcdef")
-    assert redact_secrets("x abcdef abc y", [short, long, Secret("empty", "")]) == f"x {long!r} {short!r} y"
 
 
 def test_trailing_newline_is_stripped_from_a_credential_file(tmp_path: Path) -> None:

@@ -8,7 +8,6 @@ from pathlib import Path
 import pytest
 
 from clusterspec import cli
-from clusterspec.provisioning import __main__ as former
 from clusterspec.provisioning.lab import provider, sweep
 from clusterspec.provisioning.lab.artifacts import build
 
@@ -30,12 +29,8 @@ def _empty_cache(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> None:
 @pytest.mark.parametrize(
     "words", ["shell workstation", "layers tofu plan", "kubeconfig", "rehearse", "status"]
 )
-def test_current_and_former_lab_commands_report_that_no_lab_is_running(
-    words: str, capsys: pytest.CaptureFixture[str]
-) -> None:
+def test_lab_commands_report_that_no_lab_is_running(words: str, capsys: pytest.CaptureFixture[str]) -> None:
     assert cli.main(["lab", *words.split()]) == (1 if words == "status" else 4)
-    assert f"{NONE}`" in "".join(capsys.readouterr())
-    assert former.main(words.split()) == 1
     assert f"{NONE}`" in "".join(capsys.readouterr())
 
 

@@ -376,10 +376,10 @@ def test_possible_secrets_are_redacted_from_a_displayed_command(tmp_path, comman
 
 
 def test_procedure_arguments_are_omitted_from_recorded_settings(tmp_path):
-    words, sentinel = ["x", "hunter"], {"plant": ["x", "{value}", "hunter"], "read": ["x", "hunter"]}
+    words, planted = ["x", "hunter"], {"plant": ["x", "{value}", "hunter"], "read": ["x", "hunter"]}
     described = inventory(
         tmp_path, destroy=words, procedure=[*words, "up"], check=words, environment=words,
-        residue={"machines": words}, sentinels={"git": sentinel},
+        residue={"machines": words}, sentinels={"git": planted},
     )  # fmt: skip
     assert "hunter" not in str(flatten_inventory(described))
     by_layers = replace(described, rebuild=replace(described.rebuild, destroy=None))

@@ -147,5 +147,5 @@ def test_gateway_variant_rejects_other_variants_direct_runs_and_rehearsal():
             composition.compose_inventory(chosen, base)
     with pytest.raises(UserError, match="`clusterspec init` drafts one"):
         provider_for(load(file), ProviderOptions())
-    with pytest.raises(UserError, match="not built by OpenTofu"), provider_of("gateway").rehearsed():
+    with pytest.raises(UserError, match="not built by OpenTofu"), provider_of("gateway").open_rehearsal():
         pass

@@ -3,7 +3,7 @@
     python -m tests.unit.reports.nights OUT          write it as saved runs, the last one green
     python -m tests.unit.reports.nights OUT --red    the last one with seven faults at once
 
-Then `python -m reports OUT` writes the pages.
+Then `clusterspec report OUT` writes the pages.
 """
 
 import random

@@ -1,6 +1,6 @@
 """The record of a run with seven faults at once, of real types: most of what is red is only a consequence.
 
-    python -m tests.unit.reports.seven_faults OUT     write it as a saved run, for `python -m reports OUT`
+    python -m tests.unit.reports.seven_faults OUT     write it as a saved run, for `clusterspec report OUT`
 
 A record of a real run replaces it as soon as ``seven_faults.tar.xz`` is beside this file: its ``run.json``, and the
 evidence that ends in ``facts.json``.

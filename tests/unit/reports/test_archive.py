@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.cli import main
 from clusterspec.reports import archive, store
-from clusterspec.reports.__main__ import main
 from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import earlier, run, save, scenario
 from tests.unit.reports.test_history import indexed
@@ -86,7 +86,7 @@ def test_each_target_keeps_its_own_runs(tmp_path: Path) -> None:
 def test_opening_a_pruned_run_gives_a_clear_error(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     save(tmp_path, runs(PASS)[0])
     archive.prune_runs(tmp_path, evidence=0)
-    assert main([str(tmp_path / "runs" / named(0))]) == 2
+    assert main(["report", str(tmp_path / "runs" / named(0))]) == 4
     assert f"run {named(0)} was pruned; only the verdicts are left, in " in capsys.readouterr().err
 
 
@@ -94,19 +94,19 @@ def test_runs_from_elsewhere_are_imported_once(tmp_path: Path, capsys: pytest.Ca
     elsewhere, here, alone = (tmp_path / name for name in ("elsewhere", "here", "download"))
     for each in runs(PASS, FAIL):
         (save(elsewhere, each) / "evidence").mkdir()
-    assert main([str(elsewhere)]) == 1
-    command = ["import", "--out", str(here), str(elsewhere)]
-    assert main(command) == 0
+    assert main(["report", str(elsewhere)]) == 1
+    command = ["import", "--run-dir", str(here), str(elsewhere)]
+    assert main(["report", *command]) == 0
     assert f"2 runs imported into {here}." in capsys.readouterr().out
     assert [each.name for each in store.list_run_folders(here)] == [named(1), named(0)]
     assert (here / "runs" / named(1) / "evidence").is_dir()
     # A CI server may keep only the results.
     alone.mkdir()
     shutil.copy(elsewhere / store.RESULTS_FILE, alone)
-    assert main([*command[:3], str(alone / store.RESULTS_FILE)]) == 0
+    assert main(["report", *command[:3], str(alone / store.RESULTS_FILE)]) == 0
     assert "0 runs imported" in capsys.readouterr().out
     shutil.rmtree(here)
-    assert main([*command[:3], str(alone)]) == 0
+    assert main(["report", *command[:3], str(alone)]) == 0
     assert [each.id for each in indexed(here)] == [named(1)]
 
 
@@ -118,5 +118,5 @@ def test_importing_an_invalid_run_gives_one_error(
     place.mkdir()
     if content is not None:
         (place / store.RESULTS_FILE).write_text(content)
-    assert main(["import", "--out", str(tmp_path), str(place)]) == 2
+    assert main(["report", "import", "--run-dir", str(tmp_path), str(place)]) == 4
     assert len(capsys.readouterr().err.splitlines()) == 1

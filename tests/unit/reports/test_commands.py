@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.reports.__main__ import main
+from clusterspec.cli import main
 from clusterspec.reports.model import Incident, Run, Verdict
 from tests.unit.reports.made import at, run, save, scenario
 
@@ -32,7 +32,7 @@ def out(tmp_path: Path) -> Path:
 @pytest.fixture
 def said(out: Path, capsys: pytest.CaptureFixture[str]) -> Callable[..., str]:
     def ask(*arguments: str, status: int = 0) -> str:
-        assert main([arguments[0], "--out", str(out), *arguments[1:]]) == status
+        assert main(["report", arguments[0], "--run-dir", str(out), *arguments[1:]]) == status
         shown = capsys.readouterr()
         return shown.err if status else shown.out
 
@@ -121,7 +121,7 @@ def test_why_reports_that_a_scenario_was_never_red(said: Callable[..., str]) -> 
 def test_an_unknown_or_ambiguous_argument_gives_a_helpful_error(
     said: Callable[..., str], arguments: tuple[str, ...], message: str
 ) -> None:
-    assert message in said(*arguments, status=2)
+    assert message in said(*arguments, status=4)
 
 
 def test_compare_suggests_an_earlier_green_run_if_none_selected_the_same_scenarios(
@@ -130,12 +130,12 @@ def test_compare_suggests_an_earlier_green_run_if_none_selected_the_same_scenari
     save(tmp_path, night(1, PASS, selection="health"))
     save(tmp_path, night(2, FAIL, selection="health"))
     save(tmp_path, night(3, FAIL, selection="smoke"))
-    assert main(["compare", "--out", str(tmp_path)]) == 2
+    assert main(["report", "compare", "--run-dir", str(tmp_path)]) == 4
     said = "ran the same selection of scenarios: name the run to compare with, such as 20251201T030000Z-0000."
     assert said in capsys.readouterr().err
 
 
 def test_compare_fails_if_there_is_only_one_run(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:
     save(tmp_path, night(1, FAIL))
-    assert main(["compare", "--out", str(tmp_path)]) == 2
+    assert main(["report", "compare", "--run-dir", str(tmp_path)]) == 4
     assert "There is no run before 20251201T030000Z-0000" in capsys.readouterr().err

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.reports.__main__ import main
+from clusterspec.cli import main
 from clusterspec.reports.model import Run, Verdict
 from tests.unit.reports.made import at, run, save, scenario
 from tests.unit.reports.test_page import Page
@@ -27,7 +27,7 @@ def night(cluster: str, day: int, verdict: Verdict = PASS, **more: object) -> Ru
 
 
 def shown(out: Path) -> str:
-    assert main(["fleet", "--out", str(out)]) == 0
+    assert main(["report", "fleet", "--run-dir", str(out)]) == 0
     page = Page((out / "fleet.html").read_text())
     assert page.tags["script"] == 0
     return " ".join(page.text.split())
@@ -59,7 +59,7 @@ def test_unfinished_runs_and_runs_with_faults_are_ignored(tmp_path: Path) -> Non
 
 def test_a_cluster_links_to_its_report(tmp_path: Path) -> None:
     saved = save(tmp_path, night("berlin", 3))
-    assert main([str(tmp_path)]) == 0
+    assert main(["report", str(tmp_path)]) == 0
     shown(tmp_path)
     assert f'<a href="runs/{saved.name}/index.html">berlin</a>' in (tmp_path / "fleet.html").read_text()
 
@@ -73,5 +73,5 @@ def test_an_unwritable_fleet_page_gives_a_one_line_error(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     (tmp_path / "fleet.html").mkdir()
-    assert main(["fleet", "--out", str(tmp_path)]) == 2
+    assert main(["report", "fleet", "--run-dir", str(tmp_path)]) == 4
     assert len(capsys.readouterr().err.splitlines()) == 1

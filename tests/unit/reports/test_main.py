@@ -1,4 +1,4 @@
-"""``python -m reports`` judges and renders a saved run again."""
+"""``clusterspec report`` judges and renders a saved run again."""
 
 import json
 from dataclasses import replace
@@ -6,8 +6,8 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.cli import main
 from clusterspec.reports import archive, publish, store
-from clusterspec.reports.__main__ import main
 from clusterspec.reports.model import Observation, Verdict
 from tests.unit.reports.made import pins, run, save, scenario, step
 
@@ -25,7 +25,7 @@ def out(tmp_path: Path) -> Path:
 def test_main_reports_the_newest_run_in_the_output_folder(
     out: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
-    assert main([str(out)]) == 1
+    assert main(["report", str(out)]) == 1
     said = capsys.readouterr().out
     assert f"test-cluster, {NEWER.id}: 1 of 2 scenarios passes; 1 fails." in said
     assert "red: 1 scenario fails." in said
@@ -33,20 +33,20 @@ def test_main_reports_the_newest_run_in_the_output_folder(
 
 
 def test_require_finished_fails_if_the_newest_run_did_not_finish(out: Path) -> None:
-    assert main([str(out), "--require-finished"]) == 1
+    assert main(["report", str(out), "--require-finished"]) == 1
     save(out, replace(OLDER, id="20251210T210411Z-0003"))
-    assert main([str(out), "--require-finished"]) == 0
+    assert main(["report", str(out), "--require-finished"]) == 0
     assert not (out / "index.html").exists(), "it only answers"
     save(out, replace(OLDER, id="20251210T210411Z-0004", finished=""))
-    assert main([str(out), "--require-finished"]) == 1
+    assert main(["report", str(out), "--require-finished"]) == 2
     save(out, replace(OLDER, id="20251210T210411Z-0005"))
     (out / "runs/20251210T210411Z-0006/turns").mkdir(parents=True)
-    assert main([str(out), "--require-finished"]) == 1
+    assert main(["report", str(out), "--require-finished"]) == 2
 
 
 @pytest.mark.parametrize("named", ["runs/{}", "runs/{}/run.json", "{}"])
 def test_a_run_is_found_by_folder_file_or_id(out: Path, named: str) -> None:
-    assert main([str(out / named.format(OLDER.id))]) == 0
+    assert main(["report", str(out / named.format(OLDER.id))]) == 0
     assert (out / "runs" / OLDER.id / "index.html").exists()
     assert not (out / "index.html").exists(), "the page of the folder belongs to the newest run"
 
@@ -54,18 +54,18 @@ def test_a_run_is_found_by_folder_file_or_id(out: Path, named: str) -> None:
 def test_a_moved_run_is_rendered_in_its_new_folder(out: Path, tmp_path: Path) -> None:
     moved = tmp_path / "mail"
     (out / "runs" / OLDER.id).rename(moved)
-    assert main([str(moved)]) == 0
+    assert main(["report", str(moved)]) == 0
     assert (moved / "index.html").exists()
 
 
 def test_forget_pins_ignores_the_expected_results(out: Path) -> None:
     save(out, replace(OLDER, pins=pins(scenario("a"), scenario("b"))))
-    assert main([str(out / OLDER.id)]) == 1
-    assert main([str(out / OLDER.id), "--forget-pins"]) == 0
+    assert main(["report", str(out / OLDER.id)]) == 1
+    assert main(["report", str(out / OLDER.id), "--forget-pins"]) == 0
 
 
 def test_a_path_without_a_run_gives_a_clear_error(out: Path, capsys: pytest.CaptureFixture[str]) -> None:
-    assert main([str(out / "nothing")]) == 2
+    assert main(["report", str(out / "nothing")]) == 4
     assert (
         f"is neither a run's folder nor a folder with runs (saved runs: {NEWER.id}, {OLDER.id})"
         in capsys.readouterr().err
@@ -77,13 +77,13 @@ def test_a_broken_record_is_one_clear_error(
     out: Path, capsys: pytest.CaptureFixture[str], content: bytes
 ) -> None:
     (out / "runs" / NEWER.id / store.RUN_FILE).write_bytes(content)
-    assert main([str(out)]) == 2
+    assert main(["report", str(out)]) == 4
     assert "cannot be read" in capsys.readouterr().err
 
 
 def test_a_broken_record_of_an_earlier_run_does_not_hinder_a_later_one(out: Path) -> None:
     (out / "runs" / OLDER.id / store.RUN_FILE).write_text("{")
-    assert main([str(out / NEWER.id)]) == 1
+    assert main(["report", str(out / NEWER.id)]) == 1
 
 
 def test_the_history_has_only_runs_of_the_same_target(out: Path) -> None:
@@ -103,7 +103,7 @@ def test_partial_runs_and_other_files_are_ignored(out: Path) -> None:
 def test_causes_are_reanalyzed_from_a_saved_run(out: Path) -> None:
     def storage_class(name: str) -> dict[str, object]:
         fields = {"name": name, "provisioner": "x", "default": True}
-        return {"type": "probes.storage.StorageClass", "fields": fields}
+        return {"type": "StorageClass", "fields": fields}
 
     seen = Observation("the storage classes", "whatever", fact=[storage_class("a"), storage_class("b")])
     red = scenario(
@@ -115,7 +115,7 @@ def test_causes_are_reanalyzed_from_a_saved_run(out: Path) -> None:
     )
     save(out, replace(run(red), id="20251211T210411Z-0004"))
     assert store.load(store.find(out)).scenarios[0].causes == ()
-    assert main([str(out)]) == 1
+    assert main(["report", str(out)]) == 1
     assert "More than one StorageClass is marked as the default." in (out / "index.html").read_text()
     (recorded,) = json.loads((out / "results.json").read_text())["scenarios"]
     assert recorded["causes"] == ["second-default-class"]

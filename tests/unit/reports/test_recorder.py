@@ -300,7 +300,7 @@ def test_a_fact_is_redacted_in_keys_and_values_and_omitted_if_oversized(
     recorder: Recorder, tmp_path: Path
 ) -> None:
     small = {
-        "type": "probes.x.Y",
+        "type": "Y",
         "fields": {"deep": [{"at": [f"x {SECRET}", 1, None, 1.5, True]}], SECRET: "y"},
     }
     seen = (Observation("a", "b", fact=small), Observation("c", "d", fact=["x" * 70_000]))

@@ -8,7 +8,7 @@ import pytest
 import yaml
 
 from clusterspec import rbac as rights
-from clusterspec.reports.__main__ import main
+from clusterspec.cli import main
 from clusterspec.reports.model import Run, Verdict
 from clusterspec.reports.run_evaluation import evaluate_run
 from tests.unit.reports.made import run, save, scenario
@@ -140,12 +140,12 @@ def test_the_command_prints_a_manifest_or_updates_the_folder(
 ) -> None:
     save(tmp_path / "out", RUN)
     monkeypatch.setattr(rights, "FOLDER", tmp_path / "rbac")
-    assert main(["rights", str(tmp_path / "out"), "--profile=disruptive"]) == 0
+    assert main(["report", "rights", str(tmp_path / "out"), "--profile=disruptive"]) == 0
     assert "verbs: [delete]" in capsys.readouterr().out
-    assert main(["rights", str(tmp_path / "out"), "--save"]) == 0
+    assert main(["report", "rights", str(tmp_path / "out"), "--save"]) == 0
     later = run(scenario("later", id="later", rights=("list jobs.batch",)), id="20251211T210411Z-0001")
     save(tmp_path / "out", later)
-    assert main(["rights", str(tmp_path / "out"), "--save"]) == 0
+    assert main(["report", "rights", str(tmp_path / "out"), "--save"]) == 0
     assert {"looks", "later"} <= rights.load_recorded_permissions()["conformance"].keys()
     assert "jobs" in (tmp_path / "rbac/readonly.yaml").read_text()
 

@@ -6,10 +6,10 @@ import pytest
 
 from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import html
-from clusterspec.reports.__main__ import reanalyze_causes
 from clusterspec.reports.model import Incident, Observation, Run, Verdict
 from clusterspec.reports.roots import RootCause, group_by_root_cause, list_run_reasons
 from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
+from clusterspec.runner.causes import reanalyze_causes
 from tests.unit.reports import seven_faults
 from tests.unit.reports.made import run, scenario, step
 
@@ -59,7 +59,7 @@ def test_failures_without_a_known_cause_are_listed_separately_with_their_command
 def test_scenarios_unobservable_from_one_vantage_point_share_a_root_cause() -> None:
     def unseen(what: str) -> dict[str, object]:
         fields = {"what": what, "vantage": "the VPS", "because": "no answer"}
-        return {"type": "probes.outcomes.CannotObserve", "fields": fields}
+        return {"type": "CannotObserve", "fields": fields}
 
     hidden = [
         scenario(

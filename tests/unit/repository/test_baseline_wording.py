@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.compat.baseline_wording import SHARED, load_rewordings, restore_released_wording
 from clusterspec.reports import sarif
+from clusterspec.reports.baseline_wording import SHARED, load_rewordings, restore_released_wording
 from clusterspec.reports.model import Violation
 from clusterspec.repository import baseline
 from clusterspec.repository.decision import Undetermined

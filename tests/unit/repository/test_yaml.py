@@ -1,7 +1,8 @@
 """YAML with lines."""
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import yamls
-from clusterspec.repository.values import find_line, get, walk_values
+from clusterspec.repository.values import find_line, get
 
 TEXT = """\
 # a comment

@@ -12,7 +12,8 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.provisioning import secret
-from clusterspec.provisioning.identity.administration import Person, build_connection_error
+from clusterspec.provisioning.identity.administration import Person
+from clusterspec.provisioning.identity.common import build_connection_error
 from clusterspec.resources import accounts, people
 from clusterspec.resources.accounts import Accounts
 from clusterspec.resources.people import TemporaryUsers

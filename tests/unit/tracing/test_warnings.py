@@ -39,7 +39,7 @@ def test_warning_neither_ends_a_wait_nor_counts_as_an_unrelated_problem(level, *
 
 def test_a_warning_that_a_step_only_recorded_is_not_a_cause():
     recorded = facts.encode(
-        [Finding(str(WORKLOAD), "ErrorLogged", warning=True), Finding("Node a", "NotReady")]
+        [Finding(str(WORKLOAD), "ErrorLogged", level="warning"), Finding("Node a", "NotReady")]
     )
     step = replace(NAMES_IT.step, observations=(Observation("findings", "two", fact=recorded),))
     handed = arbitration.get_failing_findings(replace(NAMES_IT.scenario, steps=(step,)))

@@ -178,7 +178,7 @@ def test_failure_is_traced_to_the_workload(world):
         *(f"Name {WIKI}", f"Address {PUBLIC}", "Gateway network/edge", "Listener https"),
         *("HTTPRoute shop/wiki", "Service shop/wiki", "Deployment shop/wiki"),
     ]
-    idle = snapshot(*objects).expecting(Expectations(idle_workloads=("shop/wiki",)))
+    idle = snapshot(*objects).with_expectations(Expectations(idle_workloads=("shop/wiki",)))
     assert checks.check_requirement(checks.WebsiteSurvey(idle, world.visitor()), ANSWER).findings == ()
 
 

@@ -11,6 +11,7 @@ from collections.abc import Iterable, Iterator
 from dataclasses import dataclass, field
 from itertools import pairwise
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import argo
 from clusterspec.repository.reading.argo import Source, SourceOutput
 from clusterspec.repository.reading.clusters import decode_data
@@ -23,7 +24,7 @@ from clusterspec.repository.rules._bootstrap.flux import list_subcharts
 from clusterspec.repository.rules._bootstrap.providers import Providers
 from clusterspec.repository.rules._bootstrap.references import PVC, list_health_references
 from clusterspec.repository.rules._bootstrap.steps import CRD, Link, Member, Need, Stage, Step, after
-from clusterspec.repository.values import RenderedObject, get, walk_values
+from clusterspec.repository.values import RenderedObject, get
 
 SKIP_DRY_RUN = "SkipDryRunOnMissingResource=true"
 _PHASES = ("PreSync", "Sync", "PostSync")

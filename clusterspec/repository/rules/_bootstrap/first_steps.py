@@ -11,14 +11,15 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field, replace
 from typing import Any, Literal
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading import charts, limits, yamls
 from clusterspec.repository.reading.hcl import Block
-from clusterspec.repository.reading.helm import HelmRelease
+from clusterspec.repository.reading.helm import HelmRelease, merge
 from clusterspec.repository.reading.paths import file_name_of, folder_of, join_path
 from clusterspec.repository.reading.sources import find_nearest_source
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts
-from clusterspec.repository.values import Expression, FileLocation, get, iter_mappings, walk_values
+from clusterspec.repository.values import Expression, FileLocation, get, iter_mappings
 
 _UNKNOWN = "__templated__"
 _TEMPLATE_LINE = re.compile(r"^[ \t]*(?:\{\{[^\n]*?\}\}[ \t]*)+$", re.MULTILINE)
@@ -112,7 +113,7 @@ def _load_helmfile(repo: Repository, file: str, depth: int = 2) -> dict[str, Any
     for body in (document.body for document in yamls.parse_documents(file, text)[0]):
         bases = [join_path(folder_of(file), str(base)) for base in get(body, "bases", default=[])]
         for layer in (*(_load_helmfile(repo, base, depth - 1) for base in bases if depth), body):
-            merged = charts.merge(merged, get(layer, default={}))
+            merged = merge(merged, get(layer, default={}))
     return merged
 
 

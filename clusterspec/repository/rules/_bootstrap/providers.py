@@ -14,6 +14,7 @@ from collections.abc import Iterable, Iterator, Sequence
 from dataclasses import replace
 from functools import partial
 
+from clusterspec.jsonobjects import walk_values
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.repository import Repository
 from clusterspec.repository.rules import _charts, _unseen, storage_classes_exist
@@ -32,7 +33,7 @@ from clusterspec.repository.rules._bootstrap.steps import (
     Target,
     Use,
 )
-from clusterspec.repository.values import RenderedObject, UnreadFile, get, walk_values
+from clusterspec.repository.values import RenderedObject, UnreadFile, get
 
 _USABLE_WHEN_READY = re.compile(r"\w*(?:Issuer|SecretStore|Repository)|Bucket|HelmChart")
 _COPY_ANNOTATION = re.compile(r"reflect|replicat|kubed|[./]sync\b")

@@ -4,12 +4,12 @@ import re
 from collections.abc import Callable, Iterator
 from typing import Any
 
-from clusterspec.jsonobjects import mapping_or_empty, walk_strings
+from clusterspec.jsonobjects import mapping_or_empty, walk_strings, walk_values
 from clusterspec.repository.reading.helm import HelmRelease
 from clusterspec.repository.rules import _applied, _pods, _secrets
 from clusterspec.repository.rules._bootstrap.steps import CRD, Reference, Target
 from clusterspec.repository.rules._words import PLACEHOLDER, is_off
-from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings, walk_values
+from clusterspec.repository.values import FileLocation, RenderedObject, get, iter_mappings
 
 Path = tuple[str | int, ...]
 PVC = "PersistentVolumeClaim"

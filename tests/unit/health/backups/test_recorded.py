@@ -85,7 +85,7 @@ def test_backed_up_state_agrees_with_the_restore_result_except_in_listed_cases(r
 
 
 def test_backup_requirement_fails_for_data_that_was_not_restored(snapshot, rows):
-    promised = snapshot.expecting(Expectations(promised_backups={"*": 26 * HOUR}))
+    promised = snapshot.with_expectations(Expectations(promised_backups={"*": 26 * HOUR}))
     broken = {
         (finding.object.namespace, finding.object.name)
         for finding in (*walk.list_confirmed_findings(promised), *walk.list_findings_in_grace(promised))

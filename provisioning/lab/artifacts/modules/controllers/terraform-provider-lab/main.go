@@ -49,7 +49,7 @@ func send(ctx context.Context, path string) (string, error) {
 	}
 	response, err := client.Do(request)
 	if err != nil {
-		return "", fmt.Errorf("no answer at $LAB_API, which `python -m provisioning layers` serves: %w", err)
+		return "", fmt.Errorf("no answer at $LAB_API, which `clusterspec lab layers` serves: %w", err)
 	}
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
