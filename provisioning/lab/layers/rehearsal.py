@@ -21,6 +21,7 @@ from clusterspec.provisioning.rebuild.journal import Journal
 
 NAME = "rebuild"
 """The name of the rebuild's log, and the label of the progress events while the cluster is recreated."""
+_REFUSED_STATUS = 3
 MessageCallback = Callable[[str], None]
 """A callback that tells the user which step the rehearsal takes on the cluster owner's behalf."""
 
@@ -56,8 +57,8 @@ class Rehearsal:
         describe(self._lab)
         dry_run = self.command()
         approval = re.search(rf"{PLAN_OPTION}=[0-9a-f]{{64}}", dry_run[1])
-        # A successful dry run prints the option and exits with status 1, because the plan is not approved yet.
-        self.shell.require(NAME, dry_run, 1 if approval else 0)
+        # A successful dry run prints the option and is refused, because the plan is not approved yet.
+        self.shell.require(NAME, dry_run, _REFUSED_STATUS if approval else 0)
         say(f"Output of the `clusterspec rebuild` dry run:\n{textwrap.indent(dry_run[1].rstrip(), '  | ')}")
         return approval[0] if approval else ""
 
@@ -92,8 +93,7 @@ class Rehearsal:
             f"KUBECONFIG={self._lab.kubeconfig}",  # the user's current context may be a real cluster
             f"PYTHONPATH={paths.PACKAGE.parent}",
             sys.executable,
-            "-m",
-            "clusterspec.provisioning.rebuild",
+            *("-m", "clusterspec", "rebuild"),
         )
         target_options = (
             f"--inventory={_inventory_path(self._lab)}",
