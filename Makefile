@@ -25,11 +25,11 @@ OWN := -n auto --forks --dist loadfile --no-loadscope-reorder
 COMMAND_TESTS := \
 	tests/apiserver/test_one_engine.py::test_a_check_lists_each_kind_once \
 	tests/apiserver/test_one_engine.py::test_run_reports_the_same_findings \
-	tests/apiserver/test_verify.py::test_an_unused_change_is_unknown_until_accepted_and_its_arguments_are_not_recorded \
-	tests/apiserver/test_verify.py::test_new_problem_stays_red_until_a_change_fixes_it
+	tests/apiserver/verify/test_verify.py::test_an_unused_change_is_unknown_until_accepted_and_its_arguments_are_not_recorded \
+	tests/apiserver/verify/test_verify.py::test_new_problem_stays_red_until_a_change_fixes_it
 # Workers take whole files in this order, the longest first.
 INTEGRATION_TESTS := tests/apiserver tests/corpus tests/collection tests/architecture tests/repository tests/integration
-REPOSITORY_CHECKS := -q -m decision --repository=platform --no-report
+REPOSITORY_CHECKS := -q -m decision --repository=provisioning --no-report
 # A running lab would only take CPU time from these. The killed builds share a lab name, and so one process.
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
 PROOF := -k 'not test_kill.py or two_labs' \
@@ -39,7 +39,7 @@ REHEARSAL := tests/lab/test_rehearsal.py::test_killed_rebuild_resumes_and_keeps_
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: architecture artifacts bench bootstrap corpus coverage help image lab-down lab-purge lab-shell lab-up lint lock mutation pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
+.PHONY: artifacts bench bootstrap corpus coverage help image lab-down lab-purge lab-shell lab-up lint lock mutation pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
 
 ##@ Everyday
 
@@ -133,8 +133,8 @@ corpus: setup ## replay recorded incidents and healthy clusters; print the resul
 
 ##@ End-to-end tests
 
-proof-changed: setup ## run the end-to-end tests affected by changes since main, or BASE; DRY=1: only list them with reasons
-	@$(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
+proof-changed: setup ## run the end-to-end tests affected by changes since main, or BASE; DRY=1: only list them
+	@$(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
 
 proof: proof-builds proof-faults ## run the short end-to-end tests: proof-builds and proof-faults
 
@@ -160,11 +160,8 @@ test-all: setup-lab test lint test-integration artifacts ## run the linters, the
 ##@ Generated files
 
 reference: setup ## generate the references of the rules, the steps and the inventory, its JSON schema, and the table of plugins
-	$(RUN) -m clusterspec.inventory.reference
-	$(RUN) -m clusterspec.cli.reference
-
-architecture: setup ## generate the diagrams in docs/architecture.md from the code
-	$(RUN) -m tests.architecture.diagrams
+	$(RUN) -m clusterspec.target.inventory.reference
+	$(RUN) -m clusterspec.cli.results.reference
 
 pin: setup ## save the expected result of every scenario next to INVENTORY; FROM_RUN=1: use the latest run
 	$(RUN) -m pytest --no-header -q $(if $(FROM_RUN),--pin-from-run,--pin) $(if $(INVENTORY),--inventory=$(INVENTORY))

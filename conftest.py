@@ -38,4 +38,4 @@ if _MISSING_REQUIREMENT:
     sys.exit(4)
 
 pytest_plugins = ["clusterspec.plugin"]
-collect_ignore = ["clusterspec", "examples"]  # the first links to steps/, and the second has separate suites
+collect_ignore = ["clusterspec", "examples"]  # the step library, and separate suites

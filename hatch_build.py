@@ -25,7 +25,7 @@ class CommitHook(BuildHookInterface):
             build_data["force_include"].update({name: f"clusterspec/{name}" for name in _SETUP_FILES})
         if version != "editable" and Path(self.root, ".git").exists():
             # The package cannot be imported before it is built.
-            commit = runpy.run_path(str(Path(self.root, "clusterspec/paths.py")))["commit"]()
+            commit = runpy.run_path(str(Path(self.root, "clusterspec/core/paths.py")))["commit"]()
             copy = Path(self._folder.name, "commit.txt")
             copy.write_text(f"{commit}\n", encoding="utf-8")
             build_data["force_include"][str(copy)] = _FILE

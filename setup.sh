@@ -28,7 +28,7 @@ is_root() { [ "$(id -u)" = 0 ]; }
 is_debian() { grep -qsx ID=debian /etc/os-release; }
 has_apt() { command -v apt-get >/dev/null; }
 is_supported() { "$1" -c 'import sys; sys.exit(sys.version_info < (3, 15))' 2>/dev/null; }
-check_host() { "$python" -I "$here/provisioning/lab/host_check.py" "$@"; }
+check_host() { "$python" -I "$here/clusterspec/lab/host_check.py" "$@"; }
 can_enter_system() {
     is_root && has_apt && [ "$(uname -sm)" = "Linux x86_64" ] &&
         unshare --mount --pid --fork --mount-proc true 2>/dev/null
@@ -95,8 +95,8 @@ install_packages() (
 install_programs() {
     PYTHONPATH=$here "$venv/bin/python" -P -c '
 import pathlib, sys
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.programs import conda
 folder, *names = sys.argv[1:]
 try:
     if conda.is_platform_supported():
@@ -122,7 +122,7 @@ install_wheels() {
     if [ -n "$subset" ]; then
         # Compiling the imported modules on first use is faster than compiling all of them now.
         wheels=$venv/$subset.lock bytecode=--no-compile-bytecode
-        "$venv/bin/python" -I "$here/provisioning/lock_subset.py" "$here" "$subset" >"$wheels"
+        "$venv/bin/python" -I "$here/clusterspec/lab/lock_subset.py" "$here" "$subset" >"$wheels"
     fi
     # uv takes a fraction of pip's time. It does not read pip's settings, so pip is the fallback.
     index=${PIP_INDEX_URL:-$("${pip[@]}" config list | sed -n "s/^[a-z]*\.index-url='\(.*\)'$/\1/p" | tail -n 1)}

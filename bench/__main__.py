@@ -29,9 +29,9 @@ from bench import (
     watch,
     websites,
 )
-from clusterspec.inventory import InventoryErrors
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab.artifacts import tools
+from clusterspec.lab.artifacts import tools
+from clusterspec.target.inventory import InventoryErrors
+from clusterspec.target.inventory.problem import UserError
 
 PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]]] = {
     "builds": builds.measure,

@@ -17,11 +17,11 @@ from typing import Any, cast
 
 import yaml
 
-from clusterspec import health
-from clusterspec.findings.finding import Finding
-from clusterspec.health.operators.status_fields import KNOWN_STATE
-from clusterspec.jsonobjects import JsonObject
-from clusterspec.kube._status import parse_timestamp
+from clusterspec.check import health
+from clusterspec.check.health.operators.status_fields import KNOWN_STATE
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.jsonobjects import JsonObject
+from clusterspec.core.kube.status import parse_timestamp
 
 _COLOURS = ("red", "warning", "green")
 _EXPECTED_COLOURS = {"Healthy": "green", "Suspended": "green", "Degraded": "red"}

@@ -11,19 +11,19 @@ from dataclasses import replace
 from pathlib import Path
 
 from bench import outage
-from clusterspec.inventory import Inventory, Strict, load
-from clusterspec.provisioning.converge import converge
-from clusterspec.provisioning.events import Console, read
-from clusterspec.provisioning.gates import Gate
-from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.provisioning.lab import sweep, topology
-from clusterspec.provisioning.lab.artifacts import build as artifacts
-from clusterspec.provisioning.lab.lab import Lab
-from clusterspec.provisioning.lab.provider import NAME_VARIABLE, LabProvider
-from clusterspec.provisioning.lab.units import discovery
-from clusterspec.provisioning.lab.units.layer_01_infrastructure import kubelet, nodes
-from clusterspec.provisioning.provider import ProviderOptions
-from clusterspec.provisioning.target import Target
+from clusterspec.lab import sweep, topology
+from clusterspec.lab.artifacts import build as artifacts
+from clusterspec.lab.lab import Lab
+from clusterspec.lab.provider import NAME_VARIABLE, LabProvider
+from clusterspec.lab.units import discovery
+from clusterspec.lab.units.layer_01_infrastructure import kubelet, nodes
+from clusterspec.target.converge import converge
+from clusterspec.target.events import Console, read
+from clusterspec.target.gates import Gate
+from clusterspec.target.graph import Layer, Unit
+from clusterspec.target.inventory import Inventory, Strict, load
+from clusterspec.target.provider import ProviderOptions
+from clusterspec.target.target import Target
 
 ROOT = Path(__file__).parents[1]
 INVENTORY = ROOT / "inventories/lab.toml"

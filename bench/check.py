@@ -12,8 +12,8 @@ from typing import Any
 
 import requests
 
-from clusterspec import paths
-from clusterspec.inventory.problem import UserError
+from clusterspec.core import paths
+from clusterspec.target.inventory.problem import UserError
 from tests.apiserver import objects
 from tests.apiserver.server import ADMIN, ApiServer, started
 

@@ -7,9 +7,9 @@ import tomllib
 from collections.abc import Iterator, Mapping, Sequence
 from pathlib import Path
 
-from clusterspec.repository.decision import Violation
-from clusterspec.repository.read import read
-from clusterspec.repository.rules.bootstrap_has_no_deadlock import DECISION
+from clusterspec.bootstrap.repository.decision import Violation
+from clusterspec.bootstrap.repository.read import read
+from clusterspec.bootstrap.repository.rules.manifests.bootstrap_has_no_deadlock import DECISION
 
 CASES = Path(__file__).with_suffix(".toml")
 

@@ -11,8 +11,8 @@ from pathlib import Path
 from unittest import mock
 
 from bench.builds import ROOT
-from clusterspec.repository.read import read
-from clusterspec.repository.reading.programs import ProgramRunner, RenderOutput
+from clusterspec.bootstrap.repository.read import read
+from clusterspec.bootstrap.repository.reading.programs import ProgramRunner, RenderOutput
 
 
 def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:

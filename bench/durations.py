@@ -12,12 +12,13 @@ from dataclasses import asdict, replace
 from datetime import datetime
 from pathlib import Path
 
-from clusterspec import paths
-from clusterspec.provisioning.lab.artifacts import build_display, cache
-from clusterspec.provisioning.terminal import reference
-from clusterspec.provisioning.terminal.reference import Artifact, MachineSpeed, ReferenceTimings
-from clusterspec.reports import store
-from clusterspec.reports.model import Run, Verdict
+from clusterspec.core import paths
+from clusterspec.lab.artifacts import build_display
+from clusterspec.reports.record import store
+from clusterspec.reports.record.model import Run, Verdict
+from clusterspec.target.programs import cache
+from clusterspec.target.progress import reference
+from clusterspec.target.progress.reference import Artifact, MachineSpeed, ReferenceTimings
 
 _FIRST_BUILD = "bootstrap 1"
 _STARTUP_SECONDS = 20.0

@@ -17,19 +17,19 @@ from pathlib import Path
 
 import tomli_w
 
-from clusterspec import suites
-from clusterspec.applications.matrix.api import open_temporary_admin
-from clusterspec.faults import target_access
-from clusterspec.inventory import load
-from clusterspec.provisioning import credential_files
-from clusterspec.provisioning.identity.administration import Person
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.provider import lab_name
-from clusterspec.provisioning.lab.units.layer_02_services import identity_provider
-from clusterspec.provisioning.provider import ProviderOptions, provider_for
-from clusterspec.provisioning.secret import Secret
-from clusterspec.resources import baseline
-from clusterspec.resources.accounts import EMAIL_DOMAIN, Accounts
+from clusterspec.check.drift import baseline
+from clusterspec.core import suites
+from clusterspec.lab.faults import target_access
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.provider import lab_name
+from clusterspec.lab.units.layer_02_services import identity_provider
+from clusterspec.probes.products.matrix.api import open_temporary_admin
+from clusterspec.target import credential_files
+from clusterspec.target.identity.administration import Person
+from clusterspec.target.inventory import load
+from clusterspec.target.provider import ProviderOptions, provider_for
+from clusterspec.target.resources.accounts import EMAIL_DOMAIN, Accounts
+from clusterspec.target.secret import Secret
 
 EXAMPLES = Path(__file__).parents[1] / "examples"
 LAB_APPLICATIONS = ("gitea", "keycloak", "registry", "synapse", "vault")

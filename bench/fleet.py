@@ -18,13 +18,15 @@ from pathlib import Path
 from playwright.sync_api import sync_playwright
 
 from bench.builds import ROOT
-from clusterspec import text
+from clusterspec.core import text
+from clusterspec.core.state import atomic
 from clusterspec.probes.browser.session import CHROMIUM_FLAGS
-from clusterspec.reports import fleet, history, results, store
-from clusterspec.reports.model import Run, Scenario, Verdict
-from clusterspec.reports.past import PastRun
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.state import atomic
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.exports import results
+from clusterspec.reports.pages import fleet
+from clusterspec.reports.record import history, store
+from clusterspec.reports.record.model import Run, Scenario, Verdict
+from clusterspec.reports.record.past import PastRun
 
 _FAILURE_RATE = 0.0003
 """Probability that a scenario that passed in the recorded run fails in a simulated one."""

@@ -22,19 +22,19 @@ from typing import NamedTuple
 
 import requests
 
-from clusterspec import suites
-from clusterspec.inventory import load
+from clusterspec.core import suites
 from clusterspec.probes.browser.session import host_of
 from clusterspec.probes.browser.socks import SocksRelay
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
-from clusterspec.provisioning import credential_files
-from clusterspec.provisioning.lab.artifacts import conda
-from clusterspec.provisioning.provider import ProviderOptions, provider_for
-from clusterspec.resources.people import create_user_factory
-from clusterspec.resources.run import RunIdentity
+from clusterspec.target import credential_files
+from clusterspec.target.inventory import load
+from clusterspec.target.programs import conda
+from clusterspec.target.provider import ProviderOptions, provider_for
+from clusterspec.target.resources.people import create_user_factory
+from clusterspec.target.resources.run import RunIdentity
 from tests.ports import free_port
 
 _JOURNEY_FEATURE = """\

@@ -10,21 +10,21 @@ from functools import partial
 from pathlib import Path
 
 from bench import builds
-from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.inventory import load
+from clusterspec.lab.units import discovery
 from clusterspec.probes.browser import login
 from clusterspec.probes.browser.outcomes import Landed
 from clusterspec.probes.browser.providers import PROVIDERS
 from clusterspec.probes.browser.session import Browser
 from clusterspec.probes.browser.site import Site
 from clusterspec.probes.kubernetes import Api
-from clusterspec.provisioning import credential_files
-from clusterspec.provisioning.events import PhaseEvent, read
-from clusterspec.provisioning.lab.units import discovery
-from clusterspec.provisioning.provider import ProviderOptions, provider_for
-from clusterspec.provisioning.target import Target
-from clusterspec.resources.people import create_user_factory
-from clusterspec.resources.run import RunIdentity
+from clusterspec.probes.products.catalogue import APPLICATIONS
+from clusterspec.target import credential_files
+from clusterspec.target.events import PhaseEvent, read
+from clusterspec.target.inventory import load
+from clusterspec.target.provider import ProviderOptions, provider_for
+from clusterspec.target.resources.people import create_user_factory
+from clusterspec.target.resources.run import RunIdentity
+from clusterspec.target.target import Target
 
 LOGINS = 20
 """Sign-ins of the same user at each application, after the first one."""

@@ -5,19 +5,19 @@ import secrets
 import time
 from collections.abc import Callable, Iterable, Iterator, Mapping
 
-from clusterspec import paths
-from clusterspec.findings.finding import Finding
-from clusterspec.inventory import Planned, load
+from clusterspec.core import paths
+from clusterspec.core.findings.finding import Finding
+from clusterspec.journeys.shared.monitoring import Monitoring
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import deliveries, logs, servers, shipping
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.workloads.workload_images import image_of
-from clusterspec.provisioning.provider import ProviderOptions, provider_for
-from clusterspec.resources.namespaces import Namespaces, Scratch
-from clusterspec.resources.run import RunIdentity
-from clusterspec.steps.vocabulary.monitoring import Monitoring
+from clusterspec.target.inventory import Planned, load
+from clusterspec.target.provider import ProviderOptions, provider_for
+from clusterspec.target.resources.namespaces import Namespaces, Scratch
+from clusterspec.target.resources.run import RunIdentity
 
 BURST = 10_000
 _TIMEOUTS = Timeouts(within=120.0, every=0.25)
@@ -31,7 +31,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     inventory, api = Planned.of(target.inventory), Api(target.kubeconfig, target.vantages["workstation"])
     monitoring = Monitoring(api, inventory, lambda name: paths.PACKAGE / name)
     image = image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
-    namespaces = Namespaces(api, RunIdentity(secrets.token_hex(3)), paths.PACKAGE / "steps/manifests")
+    namespaces = Namespaces(api, RunIdentity(secrets.token_hex(3)), paths.STEPS / "manifests")
     for _ in range(args.runs):
         try:
             fired, resolved = _time_alert(monitoring, namespaces.make(), image)

@@ -2,12 +2,12 @@
 
 from concurrent.futures import ThreadPoolExecutor
 
-from clusterspec.faults import hosts
-from clusterspec.faults.health import HEALTHY
+from clusterspec.lab.faults import hosts
+from clusterspec.lab.faults.health import HEALTHY
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts, eventually
-from clusterspec.provisioning.target import Target
+from clusterspec.target.target import Target
 
 INTERVAL_SECONDS = 0.05
 """Seconds between two requests, each over a new connection with a timeout of a second."""

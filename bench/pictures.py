@@ -21,9 +21,9 @@ from rich.console import Console
 from rich.terminal_theme import TerminalTheme
 from rich.text import Text
 
-from clusterspec import paths, suites
 from clusterspec.cli.output import Status
-from clusterspec.provisioning.lab.artifacts import tools
+from clusterspec.core import paths, suites
+from clusterspec.lab.artifacts import tools
 
 _DOCS = paths.ROOT / "docs"
 _CHECK_ARGS = ("check", "--snapshot", "example")

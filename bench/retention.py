@@ -11,9 +11,9 @@ from datetime import UTC, datetime, timedelta
 from itertools import cycle
 from pathlib import Path
 
-from clusterspec.nightly import _schedules
-from clusterspec.reports import archive, store
-from clusterspec.state import atomic
+from clusterspec.core.state import atomic
+from clusterspec.nightly import schedules
+from clusterspec.reports.record import archive, store
 
 RUNS_PER_DAY = 288
 START = datetime(2025, 1, 1, tzinfo=UTC)
@@ -49,7 +49,7 @@ def main() -> None:
             atomic.write(store.run_folder(args.out, run_id) / name, stored)
         if number % RUNS_PER_DAY == 0:
             archive.prune_runs(args.out)  # as the recorder of each run does
-            _schedules.prune_frequent_runs(args.out)
+            schedules.prune_frequent_runs(args.out)
         if number % (10 * RUNS_PER_DAY) == 0:
             saved, full = store.list_saved_runs(args.out), store.list_run_folders(args.out)
             size = measure_mebibytes(args.out)

@@ -13,18 +13,19 @@ import tempfile
 from collections.abc import Iterator
 from pathlib import Path
 
-from clusterspec import paths, suites
-from clusterspec.fixtures import pins
-from clusterspec.inventory import load, roadmap
-from clusterspec.provisioning.lab import stand_ins, variants
-from clusterspec.provisioning.lab.images import definitions
-from clusterspec.reports import store, whole_roadmap
-from clusterspec.reports.model import Run, Scenario, Step, Verdict
-from clusterspec.reports.pins import PLANNED, RUN
-from clusterspec.reports.substitutes import EvidenceKind
-from clusterspec.reports.whole_roadmap import CombinedRoadmap, SourceRun
-from clusterspec.runner import scenarios
-from clusterspec.runner.roadmap import resolve_selectors
+from clusterspec.core import paths, suites
+from clusterspec.journeys.features.loading import load_tags_by_name
+from clusterspec.lab import stand_ins, variants
+from clusterspec.lab.images import definitions
+from clusterspec.reports.evaluation.pins import PLANNED, RUN
+from clusterspec.reports.evaluation.substitutes import EvidenceKind
+from clusterspec.reports.pages import whole_roadmap
+from clusterspec.reports.pages.whole_roadmap import CombinedRoadmap, SourceRun
+from clusterspec.reports.record import store
+from clusterspec.reports.record.model import Run, Scenario, Step, Verdict
+from clusterspec.runner.collection import pins
+from clusterspec.runner.collection.roadmap import resolve_selectors
+from clusterspec.target.inventory import load, roadmap
 
 ADDED_SCENARIOS: dict[str, tuple[str, ...]] = {
     "cilium": ("networking/cilium", "networking/policies"),
@@ -37,7 +38,7 @@ _EVIDENCE_COLUMNS = (EvidenceKind.NAMED, EvidenceKind.OTHER, EvidenceKind.IMITAT
 
 def predict_runs() -> Iterator[SourceRun]:
     """Yield the expected run of ``make bootstrap``, then that of each variant's end-to-end test."""
-    names = scenarios.load_tags_by_name(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
+    names = load_tags_by_name(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
     lab_pins = pins.parse(paths.LAB_INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))
     shipped = resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), names)
     for variant, added in {"": (), **ADDED_SCENARIOS}.items():
@@ -86,7 +87,7 @@ def check_repository() -> SourceRun:
         if process.returncode:
             sys.exit(f"The repository checks failed:\n{process.stdout}{process.stderr}")
         (run_folder,) = store.list_run_folders(Path(folder))
-        return SourceRun("repository checks on `platform/`, run", store.load(run_folder), Path())
+        return SourceRun("repository checks on `provisioning/`, run", store.load(run_folder), Path())
 
 
 def merge_cumulatively() -> dict[str, CombinedRoadmap]:

@@ -15,7 +15,7 @@ from concurrent.futures import ThreadPoolExecutor
 from functools import partial
 from pathlib import Path
 
-from clusterspec import paths
+from clusterspec.core import paths
 from tests.products.throwaway.engine import NODE_IMAGE, Engine
 from tests.products.throwaway.public import choice, internet, mirror, operators, witness
 from tests.products.throwaway.repositories import run_git

@@ -9,7 +9,7 @@ from pathlib import Path
 from typing import Any
 
 from bench.check import measure_command
-from clusterspec import health
+from clusterspec.check import health
 
 PODS = 50_000
 _REPLICAS = 10

@@ -20,9 +20,9 @@ from collections.abc import Iterator, Mapping, Sequence
 from datetime import datetime
 from pathlib import Path
 
-from clusterspec import paths
-from clusterspec.reports import store
-from clusterspec.runner.terminal import PROGRESS_LOG_NAME
+from clusterspec.core import paths
+from clusterspec.reports.record import store
+from clusterspec.runner.display.terminal import PROGRESS_LOG_NAME
 
 PARTS = {"run": ("artifacts", "run"), "cold": ("setup", "run"), "test": ("setup-test", "test")}
 """The target that prepares a part, and the one that is timed."""

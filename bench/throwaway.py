@@ -10,7 +10,7 @@ import time
 from datetime import datetime
 from pathlib import Path
 
-from clusterspec.reports.model import Phase, Scenario
+from clusterspec.reports.record.model import Phase, Scenario
 from tests.products.throwaway import images, plain
 from tests.products.throwaway.engine import Engine, start_engine
 from tests.products.throwaway.faults import FAULTS, add_faults

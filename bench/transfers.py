@@ -15,13 +15,13 @@ from pathlib import Path
 import dns.query
 import dns.zone
 
+from clusterspec.lab.artifacts import tools
 from clusterspec.probes.nameservers import dns as names
 from clusterspec.probes.nameservers import transfer, zone
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import Transferred
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import tools
 
 RECORDS = 10_000
 ZONE = "large.example."

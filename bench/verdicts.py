@@ -21,13 +21,13 @@ from typing import Any
 
 import yaml
 
-from clusterspec._throwaway import watching
-from clusterspec._throwaway.verdict import Verdict
-from clusterspec._throwaway.workspace import Workspace
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory._throwaway import Throwaway
+from clusterspec.bootstrap.throwaway.verdicts import watching
+from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict
+from clusterspec.bootstrap.throwaway.workspace import Workspace
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
+from clusterspec.target.inventory.throwaway import Throwaway
 from tests.products.throwaway import images
 from tests.products.throwaway.cases import REPORTED, SECOND_ROUND, Case, add_case, select_half
 from tests.products.throwaway.engine import start_engine

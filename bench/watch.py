@@ -24,8 +24,8 @@ from pathlib import Path
 from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl
 
-from clusterspec import suites
-from clusterspec.probes.browser import _launch
+from clusterspec.core import suites
+from clusterspec.probes.browser import launch
 from clusterspec.probes.waiting import pause
 
 if TYPE_CHECKING:
@@ -145,7 +145,7 @@ def _sign_in(url: str) -> Generator[Page]:
     from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
 
     with sync_playwright() as playwright:
-        program = _launch.find_program(headed=False)
+        program = launch.find_program(headed=False)
         page = playwright.chromium.launch(executable_path=program, args=["--disable-gpu"]).new_page()
         page.goto(url)
         page.get_by_role("button", name="Sign in").click()

@@ -16,15 +16,15 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import contextmanager
 from pathlib import Path
 
-from clusterspec.inventory import load
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http, ingresses
 from clusterspec.probes.web.http import Response
-from clusterspec.provisioning.provider import ProviderOptions, provider_for
-from clusterspec.provisioning.target import Target
+from clusterspec.target.inventory import load
+from clusterspec.target.provider import ProviderOptions, provider_for
+from clusterspec.target.target import Target
 
 NAMES, PER_INGRESS, WORKERS = 1_000, 100, 16
 _PORT = 9115

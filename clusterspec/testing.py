@@ -2,25 +2,27 @@
 
 Probes are the modules that query the cluster or the network. The built-in shared steps, the fixtures named in
 ``FIXTURES`` and the modules in ``PROBES`` are also public. Everything else may change in any version. See
-docs/your-scenarios.md.
+docs/journeys/your-scenarios.md.
 """
 # ruff: noqa: E402
 
 from pathlib import Path
 
-import pytest
+from clusterspec.runner.loading.modules import rewrite_assertions
 
 # A conftest may import this module before pytest has loaded the plugin.
-pytest.register_assert_rewrite("clusterspec.steps")
+rewrite_assertions()
 
-from clusterspec import suites
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.inventory import LeftOut
-from clusterspec.inventory import Planned as Inventory
-from clusterspec.probes import kubernetes
+from clusterspec.core import suites
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.journeys.shared.record import Recorder, no_findings
+from clusterspec.journeys.shared.sentences import Sentence
+from clusterspec.journeys.steps.browser_sessions import SignedInPage
+from clusterspec.journeys.wiring import CredentialFile, OnNode, Scratch, Wait
+from clusterspec.probes import kubernetes, refusals
 from clusterspec.probes.cluster import resources
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns, lookup
@@ -31,10 +33,8 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
 from clusterspec.runner.verdicts import NotRun, Unsupported
-from clusterspec.steps.vocabulary.library.browser_sessions import SignedInPage
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.sentences import Sentence
-from clusterspec.steps.wiring import CredentialFile, OnNode, Scratch, Wait
+from clusterspec.target.inventory import LeftOut
+from clusterspec.target.inventory import Planned as Inventory
 
 __all__ = [
     "FIXTURES",
@@ -66,6 +66,7 @@ __all__ = [
     "lookup",
     "no_findings",
     "pages",
+    "refusals",
     "resources",
     "tcp",
     "tls",

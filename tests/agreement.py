@@ -8,7 +8,7 @@ from xml.etree import ElementTree as ET
 import jsonschema
 
 from clusterspec.cli import main
-from clusterspec.reports.results import SCHEMA_FILE
+from clusterspec.reports.exports.results import SCHEMA_FILE
 
 COLOURS = {0: "green", 1: "red"}
 """The colour of an exit status. Every other status is unknown."""

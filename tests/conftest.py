@@ -9,8 +9,8 @@ import pytest
 from _pytest import pytester
 from pytest_bdd.feature import features
 
-from clusterspec.provisioning.lab.artifacts import tools
-from clusterspec.redaction import _excerpts
+from clusterspec.core.redaction import excerpts
+from clusterspec.lab.artifacts import tools
 from tests import unfinished
 
 try:
@@ -95,7 +95,7 @@ def pytest_terminal_summary(terminalreporter: pytest.TerminalReporter) -> None:
 @pytest.fixture(scope="session", autouse=True)
 def _keep_excerpts_independent():
     """The secrets of earlier tests are known to this process, but must not change the messages of later tests."""
-    with _excerpts.use_replacer(str):
+    with excerpts.use_replacer(str):
         yield
 
 

@@ -6,8 +6,9 @@ import subprocess
 import sys
 from pathlib import Path
 
-from clusterspec import cli, paths
-from clusterspec.provisioning import provider
+from clusterspec import cli
+from clusterspec.core import paths
+from clusterspec.target import provider
 from tests import warm
 from tests.collection.conftest import FEATURE, INVENTORY, ROOT, STEPS, checkout, with_ids
 

@@ -23,17 +23,17 @@ from typing import Any
 import pytest
 import tomli_w
 
-from clusterspec.faults.health import HEALTHY
-from clusterspec.inventory import load
-from clusterspec.inventory.problem import UserError
+from clusterspec.check.drift import baseline
+from clusterspec.lab.faults.health import HEALTHY
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.provider import LabProvider, lab_name
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning import provider
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.provider import LabProvider, lab_name
-from clusterspec.provisioning.provider import ProviderOptions
-from clusterspec.provisioning.target import Target
-from clusterspec.resources import baseline
+from clusterspec.target import provider
+from clusterspec.target.inventory import load
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.provider import ProviderOptions
+from clusterspec.target.target import Target
 
 ROOT = Path(__file__).parents[1]
 INVENTORY = ROOT / "inventories/lab.toml"

@@ -3,7 +3,7 @@
 import json
 import subprocess
 
-from clusterspec import suites
+from clusterspec.core import suites
 
 SEPARATOR = " ; "
 

@@ -28,8 +28,8 @@ from typing import NoReturn
 import pytest
 
 ROOT = Path(__file__).parents[1]
-_LATER = ("clusterspec.nightly.__main__", "clusterspec.probes.cluster.kubeclient", "xdist.remote")
-_PACKAGES = ("changes", "cli", "diagnosis", "discovery", "faults", "health", "nightly", "reports", "verify")
+_LATER = ("clusterspec.probes.cluster.kubeclient", "xdist.remote")
+_PACKAGES = ("check/diagnosis", "check/health", "cli", "lab/faults", "nightly", "reports", "verify")
 """Those whose modules are imported only when a command or a run needs them."""
 _UNUSED = {"mcp_server"}
 _FIRST = dict(os.environ)
@@ -97,9 +97,9 @@ def _end(server: subprocess.Popen[str]) -> None:
 
 class _DeferredImports:
     def pytest_configure(self) -> None:
-        from clusterspec import plugin  # noqa: PLC0415 - after pytest
+        from clusterspec.runner.loading import modules  # noqa: PLC0415 - after pytest
 
-        for name in (*plugin.CORE_PLUGINS, *plugin.SHARED_STEPS):
+        for name in (*modules.REQUIRED_MODULES, *modules.SHARED_STEPS):
             importlib.import_module(name)
 
 
@@ -125,13 +125,14 @@ def _prepare() -> None:
                 importlib.import_module(".".join(parts))
     for name in _LATER:
         importlib.import_module(name)
-    from clusterspec import inventory  # noqa: PLC0415 - after pytest
-    from clusterspec.diagnosis import causes  # noqa: PLC0415
-    from clusterspec.provisioning.terminal import reference  # noqa: PLC0415
-    from clusterspec.reports import codec, model, pages  # noqa: PLC0415
+    from clusterspec.check.diagnosis import causes  # noqa: PLC0415
+    from clusterspec.reports.pages import templating  # noqa: PLC0415
+    from clusterspec.reports.record import codec, model  # noqa: PLC0415
+    from clusterspec.target import inventory  # noqa: PLC0415 - after pytest
+    from clusterspec.target.progress import reference  # noqa: PLC0415
 
-    for file in (ROOT / "reports/templates").glob("*.j2"):
-        pages.load_template(file.stem)
+    for file in (ROOT / "clusterspec/reports/pages/templates").glob("*.j2"):
+        templating.load_template(file.stem)
     for kind in (model.Run, model.Scenario):
         codec._get_adapter(kind)
     inventory.load(ROOT / "inventories/lab.toml")

@@ -9,7 +9,7 @@ from string import Template
 
 import yaml
 
-from clusterspec.inventory.problem import UserError
+from clusterspec.target.inventory.problem import UserError
 
 COLLECTION = Path(__file__).with_name("collection")
 """All incidents, as ``NNN-NAME.yaml``."""

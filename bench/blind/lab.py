@@ -12,12 +12,12 @@ from pathlib import Path
 from typing import Any
 
 from bench.blind.incidents import Incident
-from clusterspec import inventory
-from clusterspec.inventory.problem import UserError
+from clusterspec.lab import network
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.provider import lab_name
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
-from clusterspec.provisioning.lab import network
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.provider import lab_name
+from clusterspec.target import inventory
+from clusterspec.target.inventory.problem import UserError
 
 _STEPS = Path(__file__).with_name("steps.sh")
 

@@ -11,7 +11,7 @@ from fnmatch import fnmatchcase
 from typing import Literal
 
 from bench.blind.incidents import Incident
-from clusterspec.findings.finding import Finding
+from clusterspec.core.findings.finding import Finding
 
 
 @dataclass(frozen=True, slots=True)

@@ -19,12 +19,12 @@ from bench.commits import cases, repositories, results, series, unseen_table
 from bench.commits.trials import Options, Trials
 from bench.commits.unseen_trials import UnseenTrials
 from bench.commits.workstation import Workstation
-from clusterspec import paths
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning import provider
-from clusterspec.provisioning.lab.artifacts import tools
-from clusterspec.provisioning.lab.provider import LabProvider
-from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
+from clusterspec.core import paths
+from clusterspec.lab.artifacts import tools
+from clusterspec.lab.provider import LabProvider
+from clusterspec.lab.units.layer_01_infrastructure import git_server
+from clusterspec.target import provider
+from clusterspec.target.inventory.problem import UserError
 
 
 @contextmanager

@@ -7,7 +7,7 @@ from pathlib import Path
 
 import yaml
 
-from clusterspec.inventory.problem import UserError
+from clusterspec.target.inventory.problem import UserError
 
 HERE = Path(__file__).parent
 HARMFUL, NOT_APPLIED, HARMLESS = "harmful", "not applied", "harmless"

@@ -19,9 +19,9 @@ import tomli_w
 from bench.blind.lab import poll_until_clear, run
 from bench.commits.cases import DEPOT, HARMFUL, HERE, PLATFORM, SHOP, Case, Edit
 from bench.commits.workstation import Workstation
+from clusterspec.check.drift import baseline
+from clusterspec.lab.units.layer_01_infrastructure import git_server
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
-from clusterspec.resources import baseline
 
 NAMESPACES = {PLATFORM: "flux-system", SHOP: "commits", DEPOT: "commits-depot"}
 SHOP_HOSTS = ("shop", "outlet")

@@ -21,11 +21,11 @@ from bench.blind.lab import Failed, poll_until_clear, run
 from bench.commits.cases import DEPOT, HARMFUL, HARMLESS, PLATFORM, Case
 from bench.commits.repositories import JOURNEYS, Repository
 from bench.commits.results import INVENTORY, NETWORK, Result, Verdict
-from clusterspec import paths
-from clusterspec.inventory.problem import UserError
+from clusterspec.core import paths
+from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.verify import state_file
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.verify.memory import state_file
 
 _COMMAND_TIMEOUT_SECONDS = 360
 """Seconds after which a command is interrupted, and has no verdict."""

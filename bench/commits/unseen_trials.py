@@ -19,9 +19,9 @@ from bench.commits.cases import HARMFUL, Case
 from bench.commits.repositories import Repository
 from bench.commits.results import INVENTORY, MODES, NETWORK, REFERENCE, Result, Verdict
 from bench.commits.trials import Options, Trials
-from clusterspec import paths, suites
+from clusterspec.check.drift import baseline
+from clusterspec.core import paths, suites
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.resources import baseline
 
 # The kubelet needs up to 90 s to update a mounted ConfigMap, and some witnesses take a minute.
 _BREAKAGE_TIMEOUT, _WORKING_TIMEOUT = Timeouts(180, every=2, hold=2), Timeouts(180, every=3)

@@ -13,9 +13,9 @@ from pathlib import Path
 from bench.blind import incidents
 from bench.blind.lab import Failed, RunningLab
 from bench.corpus import disguise, figures, injecting, recorder, recording
-from clusterspec.inventory import InventoryErrors
-from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.target.inventory import InventoryErrors
+from clusterspec.target.inventory.problem import UserError
 
 _TIMEOUT_SECONDS = 300
 

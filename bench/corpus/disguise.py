@@ -15,8 +15,8 @@ from typing import Any
 from urllib.parse import quote, urlsplit
 
 from bench.corpus.recording import CORPUS, Recording
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.text import encode_base64
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.text import encode_base64
 
 MARK = "fade"
 """A word that is also hexadecimal and base64."""

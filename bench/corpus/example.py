@@ -8,8 +8,9 @@ import json
 
 from bench.corpus import recording
 from bench.corpus.replay import RecordedApi
-from clusterspec import health, paths
-from clusterspec.health.snapshots import files
+from clusterspec.check import health
+from clusterspec.check.health.snapshots import files
+from clusterspec.core import paths
 
 _RECORDING = recording.INCIDENTS / f"mixed-2{recording.SUFFIX}"
 _NAMES = {

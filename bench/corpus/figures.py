@@ -10,10 +10,10 @@ from bench.corpus import recording, scores
 from bench.corpus.recording import Recording
 from bench.corpus.replay import RecordedApi
 from bench.corpus.scores import ReportedFinding, Result
-from clusterspec import health
-from clusterspec.findings import catalogue
-from clusterspec.health import analysis
-from clusterspec.health.scenarios.definitions import SCENARIOS
+from clusterspec.check import health
+from clusterspec.check.health import analysis
+from clusterspec.check.health.scenarios.definitions import SCENARIOS
+from clusterspec.core.findings import catalogue
 
 
 @dataclass(slots=True)

@@ -18,7 +18,7 @@ from typing import Any
 from bench.blind import incidents
 from bench.blind.incidents import Incident
 from bench.blind.lab import RunningLab
-from clusterspec.jsonobjects import JsonObject
+from clusterspec.core.jsonobjects import JsonObject
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import pause

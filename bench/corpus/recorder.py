@@ -11,13 +11,13 @@ import urllib3
 
 from bench.corpus import disguise
 from bench.corpus.recording import Recording, lines, log_key
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.lab import network
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.provider import lab_name
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import NamespaceVantage
-from clusterspec.provisioning.lab import network
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.provider import lab_name
 
 PODS = "/api/v1/pods"
 _EVENTS = "/api/v1/events"

@@ -8,8 +8,8 @@ from dataclasses import dataclass, field, fields, replace
 from pathlib import Path
 from typing import Any
 
-from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.target.inventory.problem import UserError
 
 CORPUS = Path(__file__).resolve().parents[2] / "tests/corpus"
 HEALTHY = CORPUS / "healthy"

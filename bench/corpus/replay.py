@@ -14,7 +14,7 @@ from urllib.parse import parse_qsl
 import urllib3
 
 from bench.corpus.recording import Recording, lines, log_key
-from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 
 _PATH = re.compile(

@@ -8,7 +8,7 @@ from bench.blind import incidents, scoring
 from bench.blind.incidents import Incident
 from bench.corpus.recording import Recording
 from bench.corpus.replay import RecordedApi
-from clusterspec.findings.finding import Finding
+from clusterspec.core.findings.finding import Finding
 from clusterspec.probes.settings import holdings
 
 LOSSES = "nothing-lost"

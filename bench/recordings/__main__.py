@@ -23,7 +23,7 @@ from typing import Any
 
 from playwright.sync_api import Error, Locator, Page, sync_playwright
 
-from clusterspec import suites
+from clusterspec.core import suites
 
 _HERE = Path(__file__).resolve().parent
 _ORIGIN, _APPLICATION = "http://127.0.0.1:8000", ("127.0.0.1", 9000)

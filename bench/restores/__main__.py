@@ -15,8 +15,8 @@ from bench.restores import judge, k8up, kubectl, postgres, results, site, velero
 from bench.restores.kubectl import Failed
 from bench.restores.results import Result
 from bench.restores.story import Story, StoryScript
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.provider import lab_name
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.provider import lab_name
 
 _STORIES = {"CloudNativePG": postgres.STORIES, "Velero": velero.STORIES, "K8up": k8up.STORIES}
 

@@ -9,11 +9,12 @@ from pathlib import Path
 
 from bench.restores.kubectl import Failed, Object, at
 from bench.restores.site import PREFIX, VELERO
-from clusterspec import health, paths
-from clusterspec.health.snapshots import files
+from clusterspec.check import health
+from clusterspec.check.health.snapshots import files
+from clusterspec.core import paths
 
 SNAPSHOT, VERDICTS = "snapshot.json.gz", "verdicts.json"
-RECORDED = Path(__file__).parents[2] / "tests/unit/health/backups/recorded"
+RECORDED = Path(__file__).parents[2] / "tests/unit/check/health/backups/recorded"
 OUT = paths.default_runs_dir() / "restores"
 MIN_RECALL = 0.9
 _GREEN = "backed up"

@@ -1,7 +1,7 @@
 """The ``clusterspec`` command.
 
-Each subcommand is a module whose ``add(commands)`` registers it with ``parsing.add_command``. ``--help`` imports all of
-these modules, so they import the rest of the project lazily, inside their handlers.
+Each subcommand is a module of `commands` whose ``add(commands)`` registers it with ``parsing.add_command``. ``--help``
+imports all of these modules, so they import the rest of the project lazily, inside their handlers.
 """
 
 import argparse
@@ -12,11 +12,11 @@ import os
 import sys
 from collections.abc import Sequence
 
-from clusterspec import paths
 from clusterspec.cli import output, parsing
+from clusterspec.core import paths
 
 COMMAND_GROUPS = {
-    "for everyday use": ("init", "_record", "run", "check", "verify"),
+    "for everyday use": ("init", "record", "run", "check", "verify"),
     "that need only a kubeconfig": ("backups", "next_node", "without", "snapshot", "mcp"),
     "that need an inventory, which init writes": ("nightly", "drift", "rebuild", "faults", "proxmox"),
     "that need no cluster": ("decisions", "explain", "report"),
@@ -56,7 +56,7 @@ def main(arguments: Sequence[str] | None = None) -> int:
         gc.set_threshold(200_000)
     argv = sys.argv[1:] if arguments is None else list(arguments)
     # Register only the requested subcommand, because registering all of them would dominate short commands.
-    requested_modules = [name for name in COMMANDS if argv[:1] == [name.lstrip("_").replace("_", "-")]]
+    requested_modules = [name for name in COMMANDS if argv[:1] == [name.replace("_", "-")]]
     try:
         args = _build_parser(requested_modules or COMMANDS).read(argv)
     except SystemExit as system_exit:
@@ -90,7 +90,7 @@ def _build_parser(modules: Sequence[str]) -> parsing.Parser:
     )
     commands = parsing.add_subcommands(root_parser)
     for name in modules:
-        importlib.import_module(f"{__name__}.{name}").add(commands)
+        importlib.import_module(f"{__name__}.commands.{name}").add(commands)
     parsing.list_in_groups(root_parser, commands, COMMAND_GROUPS)
     return root_parser
 

@@ -1,4 +1,4 @@
-"""Records the start and the errors of a command that saves a run. See `reports.attempts`."""
+"""Records the start and the errors of a command that saves a run. See `reports.record.attempts`."""
 
 import argparse
 import contextlib
@@ -6,11 +6,11 @@ import shlex
 from collections.abc import Generator
 from pathlib import Path
 
-from clusterspec import paths
-from clusterspec.provisioning.secret import notify_of_secrets
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.attempts import Attempt, recording_failure
-from clusterspec.reports.model import CHECK
+from clusterspec.core import paths
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.record.attempts import Attempt, recording_failure
+from clusterspec.reports.record.model import CHECK
+from clusterspec.target.secret import notify_of_secrets
 
 
 @contextlib.contextmanager

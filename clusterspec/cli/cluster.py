@@ -3,8 +3,8 @@
 import argparse
 from pathlib import Path
 
-from clusterspec.inventory import Inventory, load
-from clusterspec.provisioning.credentials import apply_kubeconfig_overrides
+from clusterspec.target.credentials import apply_kubeconfig_overrides
+from clusterspec.target.inventory import Inventory, load
 
 
 def load_inventory(args: argparse.Namespace, file: Path) -> Inventory:

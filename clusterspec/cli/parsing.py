@@ -10,9 +10,9 @@ from itertools import pairwise
 from pathlib import Path
 from typing import TYPE_CHECKING, Any, NoReturn
 
-from clusterspec import durations, paths
 from clusterspec.cli.output import CommandHandler, CommandResult, Status, format_json
-from clusterspec.suites import INVENTORY, list_selectors
+from clusterspec.core import durations, paths
+from clusterspec.core.suites import INVENTORY, list_selectors
 
 if TYPE_CHECKING:
     type Commands = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from clusterspec import suites
 from clusterspec.cli.output import CommandResult, Failure, Status
-from clusterspec.reports.model import Verdict
+from clusterspec.core import suites
+from clusterspec.reports.record.model import Verdict
 
 _FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
 
@@ -110,9 +110,10 @@ class _ResultCollector:
     @pytest.hookimpl(tryfirst=True)
     def pytest_unconfigure(self, config: pytest.Config) -> None:
         """Read the results before other plugins clean up."""
-        from clusterspec.fixtures import attempt, pins, target
-        from clusterspec.reports import store
-        from clusterspec.runner import options
+        from clusterspec.reports.record import store
+        from clusterspec.runner import options, target
+        from clusterspec.runner.collection import pins
+        from clusterspec.runner.evidence import attempt
 
         if config.stash.get(target.REFUSED, False):
             self.status = Status.REFUSED

@@ -11,20 +11,21 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from pathlib import Path
 
-from clusterspec import text
-from clusterspec.changes import Fingerprint
-from clusterspec.cli import check_settings, session
-from clusterspec.cli.checking import ClusterCheck
+from clusterspec.check.health import Snapshot
+from clusterspec.cli import session
+from clusterspec.cli.discovery import survey
+from clusterspec.cli.discovery.draft import DiscoverySources
+from clusterspec.cli.discovery.survey import Survey
 from clusterspec.cli.output import Failure, Status
-from clusterspec.discovery import survey
-from clusterspec.discovery.draft import DiscoverySources
-from clusterspec.discovery.survey import Survey
-from clusterspec.health import Snapshot
-from clusterspec.inventory import write
+from clusterspec.cli.results import check_settings
+from clusterspec.cli.workflows.checking import ClusterCheck
+from clusterspec.core import text
 from clusterspec.probes.cluster.list_cache import ListCache
-from clusterspec.reports import codec
-from clusterspec.reports.model import Scenario
+from clusterspec.reports.record import codec
+from clusterspec.reports.record.model import Scenario
 from clusterspec.runner.handover import SnapshotHandover
+from clusterspec.target.inventory import write
+from clusterspec.verify.changes import Fingerprint
 
 
 @dataclass(frozen=True, slots=True)

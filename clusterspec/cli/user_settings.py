@@ -8,17 +8,17 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import TYPE_CHECKING
 
+from clusterspec.check.health.operators import descriptions
+from clusterspec.check.health.settings.expectations import Expectations
+from clusterspec.check.health.settings.reasons import is_known
 from clusterspec.cli import parsing
 from clusterspec.cli.output import Failure
-from clusterspec.findings import catalogue
-from clusterspec.health.nodes import optional_nodes
-from clusterspec.health.operators import descriptions
-from clusterspec.health.settings.expectations import Expectations
-from clusterspec.health.settings.reasons import is_known
-from clusterspec.suites import INVENTORY
+from clusterspec.core.findings import catalogue
+from clusterspec.core.kube import node_selectors
+from clusterspec.core.suites import INVENTORY
 
 if TYPE_CHECKING:
-    from clusterspec.inventory.cluster import Accepted
+    from clusterspec.target.inventory.cluster import Accepted
 
 
 @dataclass(frozen=True, slots=True)
@@ -50,7 +50,7 @@ def load_settings(args: argparse.Namespace, inventory: Path = Path(INVENTORY)) -
             file_expectations,
             optional_nodes=(
                 *file_expectations.optional_nodes,
-                *map(optional_nodes.validate, args.optional_node),
+                *map(node_selectors.validate, args.optional_node),
             ),
             operator_files=(*file_expectations.operator_files, *args.operators),
             disabled=file_expectations.disabled | parse_disabled_rules(args.disable),
@@ -78,8 +78,9 @@ def _load_file(explicit_file: Path | None, inventory_file: Path) -> UserSettings
     file = explicit_file or inventory_file
     if explicit_file is None and not file.is_file():
         return UserSettings()
-    from clusterspec.inventory.expectations import HEALTH_SETTING_KEYS, expectations_of
-    from clusterspec.inventory.load import load_for_check
+    from clusterspec.check.health.settings.inventory_keys import expectations_of
+    from clusterspec.target.inventory.cluster import HEALTH_SETTING_KEYS
+    from clusterspec.target.inventory.load import load_for_check
 
     inventory = load_for_check(file)
     settings = UserSettings(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)

@@ -16,7 +16,6 @@ from minio.error import MinioException, S3Error
 from requests.adapters import HTTPAdapter
 from requests.utils import get_environ_proxies, select_proxy
 
-from clusterspec.inventory import Bucket
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.delivery import (
     ATTEMPT_TIMEOUT,
@@ -27,8 +26,10 @@ from clusterspec.nightly.delivery import (
     run_with_deadline,
     try_channel,
 )
-from clusterspec.probes.web._bodies import LimitExceeded, limit_responses
-from clusterspec.reports import history, publish, store
+from clusterspec.probes.web.bodies import LimitExceeded, limit_responses
+from clusterspec.reports import publish
+from clusterspec.reports.record import history, store
+from clusterspec.target.inventory import Bucket
 
 _WRONG_REGION_CODES = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
 _ERROR_CODE = re.compile(r"(?:[A-Z][a-z]{1,14}){1,8}")

@@ -13,25 +13,25 @@ from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
 
-from clusterspec.inventory import Issues
 from clusterspec.nightly import (
-    _feature_monitors,
-    _scenario_metrics,
     bucket,
+    feature_monitors,
     heartbeat,
     issues,
     memory,
     metrics,
     news,
     notifications,
+    scenario_metrics,
     session,
 )
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.delivery import try_channel
 from clusterspec.nightly.memory import NightlyState
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.provisioning.secret import Secret
-from clusterspec.reports.findings import FindingComparison, RunFinding
+from clusterspec.reports.evaluation.findings import FindingComparison, RunFinding
+from clusterspec.target.inventory import Issues
+from clusterspec.target.secret import Secret
 
 CHANNEL_OK = "works"
 _CHANNELS = ("notifications", "issues", "features", "heartbeat")
@@ -82,11 +82,11 @@ def report_outcome(config: NightlyConfig, nightly_run: NightlyRun) -> Iterator[s
         elif previous_state.delivered.get(channel, previous_state.finished) >= previous_state.finished:
             # Nothing is due, so a channel that was up to date must not look overdue.
             reporter.state = reporter.state.with_delivery(channel, nightly_run.finished)
-    if _feature_monitors.select_monitors(config.inventory, config.schedule):
+    if feature_monitors.select_monitors(config.inventory, config.schedule):
         problems += reporter.deliver(
             "features",
             nightly_run,
-            lambda: _feature_monitors.report_features(config, nightly_run, reporter.state.scenarios),
+            lambda: feature_monitors.report_features(config, nightly_run, reporter.state.scenarios),
         )
     if monitor := settings.heartbeat:
         channel_errors = tuple(problems)
@@ -184,7 +184,7 @@ class _Reporter:
             cluster = config.inventory.cluster.name
             yield from try_channel(
                 "metrics",
-                lambda: _scenario_metrics.write(folder, cluster, config.schedule, self.state, config.every),
+                lambda: scenario_metrics.write(folder, cluster, config.schedule, self.state, config.every),
             )
         elif folder:
             destination = (folder, config.inventory.cluster.name, config.tier)
@@ -289,17 +289,17 @@ def _test_channels(config: NightlyConfig) -> dict[str, str]:
     if bucket_config := settings.bucket:
         tests["bucket"] = lambda: bucket.upload_test_object(config, bucket_config)
     results = {channel: _get_channel_result(channel, send) for channel, send in tests.items()}
-    if _feature_monitors.select_monitors(config.inventory, config.schedule):
+    if feature_monitors.select_monitors(config.inventory, config.schedule):
         tested: list[bool] = []
         result = _get_channel_result(
-            "features", lambda: tested.append(_feature_monitors.send_test_pings(config))
+            "features", lambda: tested.append(feature_monitors.send_test_pings(config))
         )
-        results["features"] = result if all(tested) else _feature_monitors.NOT_TRIED
+        results["features"] = result if all(tested) else feature_monitors.NOT_TRIED
     return results
 
 
 def _all_work(results: Mapping[str, str]) -> bool:
-    return set(results.values()) <= {CHANNEL_OK, _feature_monitors.NOT_TRIED}
+    return set(results.values()) <= {CHANNEL_OK, feature_monitors.NOT_TRIED}
 
 
 def _get_channel_result(channel: str, send: Callable[[], object]) -> str:

@@ -15,16 +15,16 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from types import FrameType
 
-from clusterspec import text, userfiles
-from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import _schedules, channels, night, own_pins, shards
+from clusterspec.core import text, userfiles
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.core.state import permissions
+from clusterspec.lab.artifacts.tools import add_tools_to_path
+from clusterspec.nightly import channels, night, own_pins, schedules, shards
 from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.outcome import Outcome
-from clusterspec.probes import _login_backoff
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.attempts import Attempt, recording_failure
-from clusterspec.runner.options import add_tools_to_path
-from clusterspec.state import permissions
+from clusterspec.probes import login_backoff
+from clusterspec.reports.record.attempts import Attempt, recording_failure
+from clusterspec.target.inventory.problem import UserError
 
 EXIT_INTERRUPTED = 128 + signal.SIGTERM
 """The exit status of an interrupted shard or upgrade check (`--gate`), which may be run again."""
@@ -78,7 +78,7 @@ def record_startup_error(
         yield
         return
     if args.scenario:
-        out = _schedules.get_folder(out, Path(args.name or _schedules.DEFAULT_NAME).name)
+        out = schedules.get_folder(out, Path(args.name or schedules.DEFAULT_NAME).name)
     with recording_failure(Attempt(out.absolute(), file.stem, "clusterspec nightly", Redactor())):
         yield
 
@@ -193,7 +193,7 @@ def _send_first_heartbeat(config: NightlyConfig) -> CommandResult:
     if config.schedule and (pages := config.inventory.nightly.pages):
         permissions.create_public_folder(pages)
     # The user may have corrected a credential whose change cannot be detected.
-    _login_backoff.reset_delays(config.login_state or config.out / _schedules.LOGIN_STATE)
+    login_backoff.reset_delays(config.login_state or config.out / schedules.LOGIN_STATE)
     return _report_channels(channels.send_first_heartbeat(config))
 
 

@@ -6,22 +6,18 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import NoReturn
 
-from clusterspec import suites
-from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import UserError
+from clusterspec.core import suites
+from clusterspec.core.state import locks
+from clusterspec.nightly.preflight import checks
+from clusterspec.nightly.preflight.specification import ScenarioCollector
 from clusterspec.nightly.profiles import PROFILES
-from clusterspec.preflight import checks
-from clusterspec.preflight.specification import ScenarioCollector
-from clusterspec.provisioning.consent import OPTION, require_consent
-from clusterspec.provisioning.credentials import (
-    apply_kubeconfig_overrides,
-    load_kube_context,
-    load_secret_value,
-)
-from clusterspec.provisioning.existing import WrongCluster
-from clusterspec.provisioning.provider import Provider
-from clusterspec.provisioning.secret import Secret
-from clusterspec.state import locks
+from clusterspec.target.consent import OPTION, require_consent
+from clusterspec.target.credentials import apply_kubeconfig_overrides, load_kube_context, load_secret_value
+from clusterspec.target.existing import WrongCluster
+from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.provider import Provider
+from clusterspec.target.secret import Secret
 
 
 class Refused(Exception):

@@ -17,11 +17,11 @@ import requests
 import urllib3
 from urllib3.util import Retry
 
-from clusterspec.inventory.problem import UserError
 from clusterspec.probes.pki.authorities import extend_bundle, read_certificates, trusted_ca_file
 from clusterspec.probes.pki.libraries import trust_private_cas
 from clusterspec.probes.waiting import SYSTEM_CLOCK
-from clusterspec.probes.web._bodies import load_body
+from clusterspec.probes.web.bodies import load_body
+from clusterspec.target.inventory.problem import UserError
 
 ATTEMPT_TIMEOUT = 10.0
 """The socket timeout of one attempt, in seconds."""

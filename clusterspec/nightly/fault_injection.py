@@ -8,13 +8,13 @@ from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import date
 
-from clusterspec import text
-from clusterspec.diagnosis.causes import get_scenario_name
-from clusterspec.faults.fault import Fault
+from clusterspec.check.diagnosis.causes import get_scenario_name
+from clusterspec.core import text
+from clusterspec.lab.faults.fault import Fault
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.target import Target
-from clusterspec.reports.model import Run, Scenario, Verdict
-from clusterspec.reports.run_evaluation import RunEvaluation, ScenarioResult
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult
+from clusterspec.reports.record.model import Run, Scenario, Verdict
+from clusterspec.target.target import Target
 
 MAX_DETECTORS = 8
 """The maximum number of scenarios that must detect the fault. Each one waits for its full timeout."""

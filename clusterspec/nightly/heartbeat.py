@@ -13,8 +13,7 @@ from collections.abc import Mapping
 from http import HTTPStatus
 from urllib.parse import parse_qsl, quote_plus
 
-from clusterspec.inventory import Heartbeat
-from clusterspec.jsonobjects import parse_json_object
+from clusterspec.core.jsonobjects import parse_json_object
 from clusterspec.nightly import messages
 from clusterspec.nightly.delivery import (
     Busy,
@@ -25,7 +24,8 @@ from clusterspec.nightly.delivery import (
     run_with_retries,
 )
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.inventory import Heartbeat
+from clusterspec.target.secret import Secret
 
 _MAX_PING_BYTES = 10_000
 """The number of body bytes that a self-hosted Healthchecks stores by default."""

@@ -9,14 +9,15 @@ from typing import Any, cast
 
 import requests
 
-from clusterspec._json_limits import load_json
-from clusterspec.inventory import Issues
-from clusterspec.jsonobjects import require_object_list
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.jsonobjects import require_object_list
+from clusterspec.core.text import wrap_in_code_fence
 from clusterspec.nightly import messages
 from clusterspec.nightly.delivery import NotDelivered, Rejected, request_once, run_with_retries
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.profiles import list_covered_profiles
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.inventory import Issues
+from clusterspec.target.secret import Secret
 
 _MAX_BODY_BYTES = 60_000
 _MAX_PAGES = 200
@@ -82,7 +83,7 @@ def _format_title(cluster: str, profile: str) -> str:
 
 
 def _format_code_block(text: str) -> str:
-    return messages.wrap_in_code_fence(messages.truncate_message(text, _MAX_BODY_BYTES))
+    return wrap_in_code_fence(messages.truncate_message(text, _MAX_BODY_BYTES))
 
 
 def _open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:

@@ -8,18 +8,20 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from clusterspec import text
+from clusterspec.core import text
 from clusterspec.nightly import session
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.nightly.session import ProcessResult
-from clusterspec.reports import pins, store, summary
-from clusterspec.reports.digest import Digest, build_digest, group_unsupported
-from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.roots import group_by_root_cause, list_run_reasons
-from clusterspec.reports.run_evaluation import RunEvaluation as RunVerdicts
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.reports.evaluation import pins
+from clusterspec.reports.evaluation.digest import Digest, build_digest, group_unsupported
+from clusterspec.reports.evaluation.roots import group_by_root_cause, list_run_reasons
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation as RunVerdicts
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record import store
+from clusterspec.reports.record.model import Run, Verdict
+from clusterspec.reports.text import summary
 
 _NO_PINS_MESSAGE = (
     "No scenario is pinned (recorded as expected), so a missing scenario would go unnoticed: run "

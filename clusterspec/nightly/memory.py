@@ -8,13 +8,13 @@ from collections.abc import Collection, Mapping
 from dataclasses import dataclass, field, replace
 from pathlib import Path
 
-from clusterspec import text
-from clusterspec.inventory.problem import UserError
-from clusterspec.nightly._statuses import ScenarioStatus, mark_unknown
+from clusterspec.core import text
+from clusterspec.core.state.formats import Document, Format, Newer
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.reports import codec
-from clusterspec.reports.findings import RunFinding
-from clusterspec.state.formats import Document, Format, Newer
+from clusterspec.nightly.statuses import ScenarioStatus, mark_unknown
+from clusterspec.reports.evaluation.findings import RunFinding
+from clusterspec.reports.record import codec
+from clusterspec.target.inventory.problem import UserError
 
 MAINTENANCE = "maintenance"
 """The outcome recorded for a run in a maintenance window, so that it triggers no alert."""

@@ -7,7 +7,7 @@ import re
 from bisect import bisect_left
 from collections.abc import Callable
 
-from clusterspec import text
+from clusterspec.core import text
 
 SizeFunction = Callable[[str], int]
 """A function that returns the size of a text in the unit of the receiving service's limit."""
@@ -26,12 +26,6 @@ def count_bytes(message: str) -> int:
 def escape_mentions(message: str) -> str:
     """Insert a zero-width space into each mention, hashtag and URL, so that chat services do not link it."""
     return _LINK_TRIGGERS.sub(lambda match: match[0] + _ZERO_WIDTH_SPACE, text.sanitize_text(message))
-
-
-def wrap_in_code_fence(message: str) -> str:
-    """Wrap text in a Markdown code fence that the text cannot close."""
-    fence = "`" * max([3, *(len(run) + 1 for run in re.findall("`+", message))])
-    return f"{fence}text\n{message}\n{fence}"
 
 
 def truncate_message(message: str, limit: int, size: SizeFunction = count_bytes) -> str:

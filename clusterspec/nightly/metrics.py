@@ -12,12 +12,12 @@ from pathlib import Path
 
 from prometheus_client import CollectorRegistry, Gauge, generate_latest
 
-from clusterspec.inventory.nightly import Budgets
-from clusterspec.nightly import _scenario_metrics
+from clusterspec.core.state import atomic
+from clusterspec.nightly import scenario_metrics
 from clusterspec.nightly.memory import NightlyState
 from clusterspec.nightly.outcome import NightlyRun
 from clusterspec.nightly.profiles import PROFILES, list_covered_profiles
-from clusterspec.state import atomic
+from clusterspec.target.inventory.nightly import Budgets
 
 _PREFIX = "clusterspec_night"
 _COMMON_LABELS = ("cluster", "tier")
@@ -83,7 +83,7 @@ def write(
         add_gauge(
             "scenarios", "The scenarios of the last nightly run by verdict.", night.counts.items(), "verdict"
         )
-    _scenario_metrics.add_metrics(registry, cluster, tier, memory, every)
+    scenario_metrics.add_metrics(registry, cluster, tier, memory, every)
     atomic.publish(_get_metrics_file(folder, cluster, tier), generate_latest(registry))
     if night is not None:
         _remove_superseded(folder, cluster, tier)
@@ -97,7 +97,7 @@ def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:
     for other in PROFILES.keys() - {profile}:
         file = _get_metrics_file(folder, cluster, other)
         with suppress(FileNotFoundError):
-            is_frequent = _scenario_metrics.INTERVAL.encode() in file.read_bytes()
+            is_frequent = scenario_metrics.INTERVAL.encode() in file.read_bytes()
             is_covered = other in list_covered_profiles(profile) and not is_frequent
             if is_covered or time.time() - file.stat().st_mtime > _ABANDONED_SECONDS:
                 file.unlink()

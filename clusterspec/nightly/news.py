@@ -3,12 +3,12 @@
 from collections.abc import Iterable, Sequence
 from dataclasses import replace
 
-from clusterspec import text
+from clusterspec.core import text
 from clusterspec.nightly.outcome import NightlyRun
-from clusterspec.reports import findings
-from clusterspec.reports.findings import FindingComparison, RunFinding
-from clusterspec.reports.model import Verdict
-from clusterspec.reports.run_evaluation import RunEvaluation
+from clusterspec.reports.evaluation import findings
+from clusterspec.reports.evaluation.findings import FindingComparison, RunFinding
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation
+from clusterspec.reports.record.model import Verdict
 
 _UNEXPLAINED = "fails without a known cause"
 

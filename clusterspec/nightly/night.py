@@ -10,18 +10,19 @@ from collections.abc import Generator
 from dataclasses import dataclass, field
 from datetime import date
 
-from clusterspec import text
-from clusterspec.faults.catalogue import discover
-from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import _schedules, bucket, fault_injection, news, own_pins, session, shards
-from clusterspec.nightly._statuses import build_statuses
+from clusterspec.core import text
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.nightly import bucket, fault_injection, news, own_pins, schedules, session, shards
 from clusterspec.nightly.configuration import NightlyConfig, Refused
 from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, add_reasons, run_specification
 from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.publication import publish_reports
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import archive, publish, store
-from clusterspec.reports.attempts import Attempt, describe_error
+from clusterspec.nightly.statuses import build_statuses
+from clusterspec.reports import publish
+from clusterspec.reports.record import archive, store
+from clusterspec.reports.record.attempts import Attempt, describe_error
+from clusterspec.target.inventory.problem import UserError
 
 FAULT_RUNS_DIR = "planted"
 """The subfolder for fault-injection runs, which keeps them out of the history."""
@@ -177,7 +178,7 @@ def _build_nightly_run(
 
 def _prune_runs(config: NightlyConfig) -> None:
     if config.schedule or config.every:
-        _schedules.prune_frequent_runs(config.out)
+        schedules.prune_frequent_runs(config.out)
     else:
         archive.prune_runs(config.out)
 

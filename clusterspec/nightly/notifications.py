@@ -19,7 +19,7 @@ from urllib3.util import Retry
 from clusterspec.nightly import delivery, messages
 from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.secret import Secret
 
 _NOTIFY_TYPE_BY_OUTCOME = {Outcome.GREEN: apprise.NotifyType.SUCCESS, Outcome.RED: apprise.NotifyType.FAILURE}
 _MAX_BODY_BYTES = 3_500

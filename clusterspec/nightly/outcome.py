@@ -4,10 +4,10 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from enum import IntEnum
 
-from clusterspec import text
-from clusterspec.nightly._statuses import ScenarioStatus
-from clusterspec.reports.findings import RunFinding
-from clusterspec.reports.model import Verdict
+from clusterspec.core import text
+from clusterspec.nightly.statuses import ScenarioStatus
+from clusterspec.reports.evaluation.findings import RunFinding
+from clusterspec.reports.record.model import Verdict
 
 
 class Outcome(IntEnum):

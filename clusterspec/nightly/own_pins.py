@@ -11,7 +11,7 @@ from clusterspec.nightly import session
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.judged_run import RunEvaluation
 from clusterspec.nightly.outcome import Outcome
-from clusterspec.reports import pins
+from clusterspec.reports.evaluation import pins
 
 
 def configure_pins(config: NightlyConfig, *, making: bool = True) -> NightlyConfig:

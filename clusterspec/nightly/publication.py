@@ -4,8 +4,9 @@ import json
 from collections.abc import Callable, Iterator
 from pathlib import Path
 
-from clusterspec.reports import publish, store
-from clusterspec.state import atomic
+from clusterspec.core.state import atomic
+from clusterspec.reports import publish
+from clusterspec.reports.record import store
 
 _EXPECTED_ENDINGS = {".html": b"</html>", ".json": b"}", ".svg": b"</svg>", ".xml": b"</testsuites>"}
 """The bytes with which a complete report ends, by file extension."""

@@ -9,7 +9,7 @@ from collections.abc import Generator, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec import paths, suites, text
+from clusterspec.core import paths, suites, text
 
 GRACE_SECONDS = 900.0
 """Seconds that a run has after its deadline, to restore what it broke and to write its report."""

@@ -17,8 +17,9 @@ from contextlib import suppress
 from dataclasses import dataclass, replace
 from pathlib import Path
 
-from clusterspec import text
-from clusterspec.inventory.problem import UserError
+from clusterspec.core import text
+from clusterspec.core.state import atomic
+from clusterspec.core.state.formats import Format, Newer, Unreadable
 from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
 from clusterspec.nightly.judged_run import (
     RunEvaluation,
@@ -28,9 +29,8 @@ from clusterspec.nightly.judged_run import (
 )
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
-from clusterspec.reports import codec, merging, store
-from clusterspec.state import atomic
-from clusterspec.state.formats import Format, Newer, Unreadable
+from clusterspec.reports.record import codec, merging, store
+from clusterspec.target.inventory.problem import UserError
 
 _UNSHARDED_MARKERS = "bootstrap or disruptive"
 """Scenarios that are never sharded. Shard 0 runs them after all other shards have finished."""

@@ -7,7 +7,7 @@ its Kubernetes objects.
 import re
 from urllib.parse import urlsplit
 
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
 
 _PROXY_PATH = re.compile(r"/api/v1/namespaces/([^/]+)/(pods|services)/(?:https?:)?([^/:]+)[^/]*/proxy\b")
 _HOST_AND_PORT = re.compile(r"\[(.+)](?::\d+)?|([^:]+):\d+")

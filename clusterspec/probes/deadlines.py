@@ -14,7 +14,7 @@ import time
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from clusterspec.findings.rule import Rule
+from clusterspec.core.findings.rule import Rule
 from clusterspec.probes.host_load import NORMAL_TASKS_PER_CPU, LoadMonitor
 
 MAX_FACTOR = 5.0

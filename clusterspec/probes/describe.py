@@ -6,9 +6,9 @@ from typing import cast
 
 from urllib3 import BaseHTTPResponse
 
-from clusterspec.findings.finding import Evidence
-from clusterspec.findings.ref import Ref
-from clusterspec.redaction import _excerpts
+from clusterspec.core.findings.finding import Evidence
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.redaction import excerpts
 
 
 def describe(value: object, limit: int = 2000) -> str:
@@ -18,7 +18,7 @@ def describe(value: object, limit: int = 2000) -> str:
     """
     is_text = isinstance(value, str) and not isinstance(value, Ref | Evidence)
     text = repr(value) if is_text else _format_value(value, is_nested=False)
-    return text if len(text) <= limit else f"{_excerpts.redact_and_truncate(text, limit - 4)} ..."
+    return text if len(text) <= limit else f"{excerpts.redact_and_truncate(text, limit - 4)} ..."
 
 
 def describe_current(observed: object, limit: int = 2000) -> str:

@@ -7,8 +7,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec._json_limits import load_json
-from clusterspec.jsonobjects import JsonObject, require_object_list
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.jsonobjects import JsonObject, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage, Vantage
 

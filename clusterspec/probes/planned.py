@@ -11,10 +11,10 @@ import time
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
+from clusterspec.core.text import take_start
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from collections.abc import Sequence

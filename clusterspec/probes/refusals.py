@@ -5,7 +5,7 @@ Every probe that presents a credential does so inside `track_attempt`; for HTTP,
 * Within a run, other threads and workers wait until the first use of a credential has finished. If the server refused
   the credential, later uses get the recorded refusal without a request, and polling loops (`waiting`) stop early.
 * Across runs, an account gets at most three refused passwords in five minutes: Grafana locks one after five.
-* Frequent runs also withhold a refused credential of the inventory for up to a day (`_login_backoff`).
+* Frequent runs also withhold a refused credential of the inventory for up to a day (`login_backoff`).
 * A published default password that was refused is not tried again for 13 hours (`try_default_password`).
 
 The Kubernetes API is left out: it locks nothing, and its clients renew a token after a refusal.
@@ -22,9 +22,9 @@ from dataclasses import asdict, dataclass, field
 from pathlib import Path
 from typing import IO
 
-from clusterspec.probes._login_backoff import LoginBackoff
+from clusterspec.core.state import atomic, permissions
+from clusterspec.probes.login_backoff import LoginBackoff
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.state import atomic, permissions
 
 _MAX_REFUSALS = 3
 """The limit of failed logins per account within `_LOCKOUT_WINDOW_SECONDS`. Leaves room for a typo by the owner."""

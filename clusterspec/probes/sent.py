@@ -10,8 +10,8 @@ from collections.abc import Callable, Iterator, Mapping
 from http.cookies import CookieError, SimpleCookie
 from urllib.parse import parse_qsl, unquote
 
-from clusterspec.jsonobjects import parse_json_object
-from clusterspec.redaction import names
+from clusterspec.core.jsonobjects import parse_json_object
+from clusterspec.core.redaction import names
 
 Listener = Callable[[str, str], None]
 """Receives a secret's name and value."""

@@ -15,7 +15,7 @@ from dataclasses import dataclass, field
 from pathlib import Path
 from typing import Protocol, runtime_checkable
 
-from clusterspec.probes import _framing, deadlines, memory
+from clusterspec.probes import deadlines, framing, memory
 from clusterspec.probes.network import namespaces, proxy_variables, relay
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -183,10 +183,10 @@ class ExecVantage:
 
     def run(self, argv: Sequence[str], *, timeout: float = 30.0, stdin: bytes | None = None) -> Completed:
         """See `Vantage.run`. It also raises CannotObserve if the prefix fails, or the result is incomplete."""
-        frame = _framing.Frame()
+        frame = framing.Frame()
         wrapped = frame.wrap(self.prefix, argv, joined=self.joined, has_input=bool(stdin))
         process = frame.unwrap(run(self.name, wrapped, timeout=timeout, stdin=stdin, called=argv), self.name)
-        if process.returncode in _framing.NOT_STARTED_STATUSES:
+        if process.returncode in framing.NOT_STARTED_STATUSES:
             raise CannotObserve(relay.format_command(argv), self.name, process.stderr.strip())
         return process
 
@@ -256,7 +256,7 @@ def run(
                 raise
             if 0 < max_bytes < len(out) + len(err):
                 _kill_process_group(process)
-                raise CannotObserve(what, vantage, _framing.describe_output_limit(max_bytes))
+                raise CannotObserve(what, vantage, framing.describe_output_limit(max_bytes))
         return Completed(
             display_argv,
             process.returncode,

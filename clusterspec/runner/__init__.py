@@ -1,4 +1,4 @@
-"""pytest plugins that run the specification: options, scheduling, verdicts and scenario records.
+"""Makes pytest run the specification: its options, the target, and the verdict of each scenario.
 
-The `fixtures` package builds on this one.
+Every pytest hook is in this package. `loading.modules` lists their order.
 """

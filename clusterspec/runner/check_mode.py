@@ -11,7 +11,7 @@ from typing import TYPE_CHECKING, Any
 
 import pytest
 
-from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.core.jsonobjects import JsonObject, get_list
 from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.cluster.kubeapi import Api, is_forbidden
 from clusterspec.probes.cluster.list_cache import LIST_PATH_PATTERN
@@ -20,7 +20,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.runner.verdicts import Unsupported
 
 if TYPE_CHECKING:
-    from clusterspec.health.snapshots.secret_detail import SecretDetail
+    from clusterspec.check.health.snapshots.secret_detail import SecretDetail
 
 _ESSENTIAL = frozenset({"daemonsets", "deployments", "events", "pods", "statefulsets"})
 """Resources without which a passing check is meaningless. Their probes handle 403 Forbidden themselves."""

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.health.operators import descriptions
-from clusterspec.health.settings.expectations import Expectations
-from clusterspec.inventory.expectations import expectations_of
+from clusterspec.check.health.operators import descriptions
+from clusterspec.check.health.settings.expectations import Expectations
+from clusterspec.check.health.settings.inventory_keys import expectations_of
 from clusterspec.runner import options
 
 

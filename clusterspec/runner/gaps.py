@@ -10,10 +10,10 @@ import re
 import traceback
 from typing import NoReturn
 
-from clusterspec import text
-from clusterspec.drills.model import CannotDrill
-from clusterspec.inventory import LeftOut, needs
-from clusterspec.inventory.errors import MISSING_KEY_PREFIX
+from clusterspec.core import text
+from clusterspec.journeys.restores.model import CannotDrill
+from clusterspec.target.inventory import LeftOut, needs
+from clusterspec.target.inventory.errors import MISSING_KEY_PREFIX
 
 _KEY = re.compile(r"\[*([\w.-]+)\]*")
 

@@ -12,12 +12,12 @@ from typing import TYPE_CHECKING
 import pytest
 
 from clusterspec.probes.cluster.list_cache import ListCache
-from clusterspec.reports.model import Scenario
-from clusterspec.runner import scenarios
+from clusterspec.reports.record.model import Scenario
+from clusterspec.runner.collection import scenarios
 
 if TYPE_CHECKING:
-    from clusterspec.changes import Fingerprint
-    from clusterspec.health.snapshot import Snapshot
+    from clusterspec.check.health.snapshot import Snapshot
+    from clusterspec.verify.changes import Fingerprint
 
 _KEY = pytest.StashKey["SnapshotHandover"]()
 

@@ -17,17 +17,18 @@ from typing import Any
 
 import pytest
 
-from clusterspec import paths, plugin, suites
-from clusterspec.health.snapshots.secret_detail import SecretDetail
-from clusterspec.inventory import Inventory, InventoryErrors, load
-from clusterspec.inventory.problem import UserError
+from clusterspec.check.health.snapshots.secret_detail import SecretDetail
+from clusterspec.core import paths, suites
+from clusterspec.lab.artifacts.tools import add_tools_to_path
 from clusterspec.probes.waiting import pause
-from clusterspec.provisioning import credentials
-from clusterspec.provisioning.consent import PLAN_OPTION, Consent
-from clusterspec.provisioning.lab.artifacts import tools as lab_tools
-from clusterspec.provisioning.private_ca import trust_ca
-from clusterspec.reports import gitignore, store
-from clusterspec.runner import layout
+from clusterspec.reports.record import gitignore, store
+from clusterspec.runner.collection import layout
+from clusterspec.runner.loading import modules
+from clusterspec.target import credentials
+from clusterspec.target.consent import PLAN_OPTION, Consent
+from clusterspec.target.inventory import Inventory, InventoryErrors, load
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.private_ca import trust_ca
 
 SPECIFICATION = "steps"
 """The folder of the step modules; everything else that pytest collects is an ordinary test."""
@@ -260,7 +261,7 @@ def _choose_inventory(config: pytest.Config) -> Path:
     file: Path = config.getoption("inventory") or layout.get_default_inventory(config)
     if not (variants := config.getoption("lab_variants")):
         return file
-    from clusterspec.provisioning.lab.variants import composition
+    from clusterspec.lab.variants import composition
 
     try:
         if load(file, note=lambda _: None).cluster.provider != "lab":
@@ -299,7 +300,7 @@ def _reject_unsafe_options(config: pytest.Config) -> None:
         raise pytest.UsageError(
             "--assert=plain removes the observed values from failure messages: omit this option"
         )
-    if blocked := [name for name in plugin.CORE_PLUGINS if config.pluginmanager.is_blocked(name)]:
+    if blocked := [name for name in modules.REQUIRED_MODULES if config.pluginmanager.is_blocked(name)]:
         raise pytest.UsageError(
             f"clusterspec requires the plugin {', '.join(blocked)}: leave out -p no:{blocked[0]}"
         )
@@ -331,9 +332,9 @@ def _check_browser_options(config: pytest.Config) -> None:
     if (delay := config.getoption("browser_slowmo") or 0) < 0:
         raise pytest.UsageError(f"the delay of browser actions is {delay} ms; it must be at least 0")
     if config.getoption("browser_headed"):
-        from clusterspec.probes.browser import _launch
+        from clusterspec.probes.browser import launch
 
-        if obstacle := _launch.describe_obstacle(headed=True):
+        if obstacle := launch.describe_obstacle(headed=True):
             raise pytest.UsageError(obstacle)
 
 
@@ -358,15 +359,6 @@ def die_with_the_parent() -> None:
         os.kill(os.getpid(), signal.SIGKILL)
 
     threading.Thread(target=watch, daemon=True, name="parent watchdog").start()
-
-
-def add_tools_to_path() -> None:
-    """Append this Python environment's programs (kubectl) and the lab's tools to PATH, after the user's entries."""
-    scripts_dir = str(Path(sys.executable).parent)
-    search_path = os.environ.get("PATH", "")
-    if scripts_dir not in search_path.split(os.pathsep):
-        os.environ["PATH"] = f"{search_path}{os.pathsep}{scripts_dir}"
-    lab_tools.offer()
 
 
 def get_settings(config: pytest.Config) -> Settings:
@@ -401,7 +393,7 @@ def get_inventory(config: pytest.Config) -> Inventory:
 
 
 def _load_for_throwaway(config: pytest.Config) -> Inventory:
-    from clusterspec._throwaway import settings
+    from clusterspec.bootstrap.throwaway import settings
 
     run_settings = get_settings(config)
     for option in ("kubeconfig", "context", "fault"):

@@ -6,8 +6,8 @@ host is attached to the exception.
 
 import re
 
-from clusterspec.findings.finding import Finding, Found
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.finding import Finding, Found
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes import deadlines
 from clusterspec.probes.describe import describe
 from clusterspec.probes.host_load import NORMAL_TASKS_PER_CPU

@@ -21,14 +21,15 @@ import pytest
 from _pytest._code import Traceback
 from _pytest._code.code import TerminalRepr, TracebackEntry
 
-from clusterspec import paths
-from clusterspec.drills.model import CannotDrill
-from clusterspec.inventory import LeftOut
+from clusterspec.core import paths
+from clusterspec.core.text import first_line
+from clusterspec.journeys.restores.model import CannotDrill
 from clusterspec.probes.outcomes import CannotObserve, CleanupFailed
-from clusterspec.reports.model import Verdict
-from clusterspec.runner import gaps, layout, overload, scenarios
+from clusterspec.reports.record.model import Verdict
+from clusterspec.runner import gaps, overload
+from clusterspec.runner.collection import layout, scenarios
 from clusterspec.runner.gaps import NotRun, Unsupported
-from clusterspec.text import first_line
+from clusterspec.target.inventory import LeftOut
 
 
 @dataclass(slots=True)

@@ -8,7 +8,7 @@
 # 3. clusterspec is not on PyPI. Set the repository's variable CLUSTERSPEC (Settings > Secrets and variables > Actions)
 #    to `git+URL@COMMIT`, or to the URL or the path in the repository of a wheel from `pip wheel --no-deps .`.
 #
-# See docs/upgrades.md.
+# See docs/verify/upgrades.md.
 name: bootstrap
 on:
   pull_request:

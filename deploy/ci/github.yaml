@@ -1,5 +1,5 @@
 # Checks the cluster's repository against the architecture decisions, on GitHub. Copy it there as
-# .github/workflows/decisions.yaml, and set the repository's variable CLUSTERSPEC. docs/decisions.md has the options.
+# .github/workflows/decisions.yaml, and set the repository's variable CLUSTERSPEC. docs/verify/decisions.md has the options.
 name: architecture decisions
 on: [push, pull_request]
 permissions:

@@ -1,7 +1,7 @@
 # Verifies each push to the branch that the cluster applies, on GitHub, Forgejo or Gitea. Copy it into the cluster's
 # repository, below .github/workflows, .forgejo/workflows or .gitea/workflows. Set the variable CLUSTERSPEC, and the secret
 # KUBECONFIG to the content of a kubeconfig that may only read. Green needs `get` on the Secrets that workloads refer to;
-# to do without that, set the variable CLUSTERSPEC_SECRETS to `names`. docs/verify.md has the options.
+# to do without that, set the variable CLUSTERSPEC_SECRETS to `names`. docs/verify/verify.md has the options.
 name: verify
 on:
   push:

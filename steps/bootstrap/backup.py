@@ -8,18 +8,18 @@ from typing import Protocol
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.health.workloads.jobs import JOB_FAILED
+from clusterspec.check.health.workloads.jobs import JOB_FAILED
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.shared import CONDITION_NOT_MET, LOGIN_NOT_COMPLETED
+from clusterspec.journeys.shared.rebuilt_data import GiteaData, IdentityData, Pushed
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, LoginAttempt, SignIn
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import LoginSession
-from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, LoginAttempt, SignIn
-from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET, LOGIN_NOT_COMPLETED
-from clusterspec.steps.wiring import Wait
 
 scenarios("bootstrap/backup.feature")
 

@@ -9,9 +9,20 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.bootstrap import (
+    DESTROY_INCOMPLETE,
+    SEALED_SECRET_NOT_OPENED,
+    TEST_OBJECT_NOT_CREATED,
+)
+from clusterspec.journeys.rules.shared import NONE_EXISTS
+from clusterspec.journeys.shared import sealed
+from clusterspec.journeys.shared.persistent_auth import Layer00, has_layer_00
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.subjects import CLUSTER, blaming_last_poll, first_mismatch_ref, first_name_ref
+from clusterspec.journeys.wiring import Provider, Target, Wait
 from clusterspec.probes import kubernetes, refusals
 from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
 from clusterspec.probes.kubernetes import Api
@@ -19,23 +30,7 @@ from clusterspec.probes.leftovers import Leftovers
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.bootstrap.rules import (
-    DESTROY_INCOMPLETE,
-    SEALED_SECRET_NOT_OPENED,
-    TEST_OBJECT_NOT_CREATED,
-)
-from clusterspec.steps.vocabulary import sealed
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.persistent_auth import Layer00, has_layer_00
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import (
-    CLUSTER,
-    blaming_last_poll,
-    first_mismatch_ref,
-    first_name_ref,
-)
-from clusterspec.steps.wiring import Provider, Target, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("bootstrap/destroy.feature")
 

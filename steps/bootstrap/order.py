@@ -6,20 +6,20 @@ from itertools import pairwise
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.bootstrap import START_NOT_CLEAN, UNIT_OUT_OF_ORDER
+from clusterspec.journeys.rules.shared import NONE_EXISTS, WORKLOAD_INCOMPLETE
+from clusterspec.journeys.shared.bootstraps import BOOTSTRAP
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.shared.services import NamespacesOf
+from clusterspec.journeys.subjects import first_name_ref, first_object_ref
+from clusterspec.journeys.wiring import Bootstrap, Phase
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.workloads import restarts
-from clusterspec.steps.bootstrap.rules import START_NOT_CLEAN, UNIT_OUT_OF_ORDER
-from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS, WORKLOAD_INCOMPLETE
-from clusterspec.steps.vocabulary.services import NamespacesOf
-from clusterspec.steps.vocabulary.subjects import first_name_ref, first_object_ref
-from clusterspec.steps.wiring import Bootstrap, Phase
+from clusterspec.target.inventory import Planned
 
 scenarios("bootstrap/order.feature")
 

@@ -8,22 +8,22 @@ from functools import partial
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.health.workloads.jobs import JOB_FAILED
-from clusterspec.inventory import Planned
+from clusterspec.check.health.workloads.jobs import JOB_FAILED
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.bootstrap import DATA_NOT_REBUILT
+from clusterspec.journeys.rules.shared import LOGIN_NOT_COMPLETED
+from clusterspec.journeys.shared.rebuilt_data import GiteaData, IdentityData, Pushed
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignIn
+from clusterspec.journeys.wiring import Provider, Wait
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import LoginSession, host_of
-from clusterspec.steps.bootstrap.rules import DATA_NOT_REBUILT
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.rebuilt_data import GiteaData, IdentityData, Pushed
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
-from clusterspec.steps.wiring import Provider, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("bootstrap/restore.feature")
 

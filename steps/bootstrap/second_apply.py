@@ -4,18 +4,18 @@ from collections.abc import Mapping, Sequence
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec._throwaway import second_apply
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.bootstrap.throwaway.verdicts import second_apply
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.bootstrap import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
+from clusterspec.journeys.shared.bootstraps import get_failed_unit, list_unit_problems
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.subjects import first_object_ref
+from clusterspec.journeys.wiring import Bootstrap, Provider
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.objects import Changes, Object
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.bootstrap.rules import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
-from clusterspec.steps.vocabulary.bootstraps import get_failed_unit, list_unit_problems
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.subjects import first_object_ref
-from clusterspec.steps.wiring import Bootstrap, Provider
 
 scenarios("bootstrap/second_apply.feature")
 

@@ -5,9 +5,16 @@ from dataclasses import dataclass, field
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.bootstrap import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
+from clusterspec.journeys.rules.shared import TEST_OBJECTS_REMAIN
+from clusterspec.journeys.shared.bootstraps import get_failed_unit, list_unit_problems
+from clusterspec.journeys.shared.persistent_auth import Layer00
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.subjects import CLUSTER, first_mismatch_ref, first_object_ref
+from clusterspec.journeys.wiring import Bootstrap, ListNodeServices, ListTerminating, Provider, Wait
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import RUN_ID_LABEL
@@ -17,18 +24,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.waiting import SYSTEM_CLOCK
-from clusterspec.steps.bootstrap.rules import SECOND_BOOTSTRAP_CHANGES, UNIT_NOT_READY
-from clusterspec.steps.vocabulary.bootstraps import get_failed_unit, list_unit_problems
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.persistent_auth import Layer00
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
-from clusterspec.steps.vocabulary.subjects import (
-    CLUSTER,
-    first_mismatch_ref,
-    first_object_ref,
-)
-from clusterspec.steps.wiring import Bootstrap, ListNodeServices, ListTerminating, Provider, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("bootstrap/second_run.feature")
 

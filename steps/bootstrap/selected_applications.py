@@ -5,13 +5,13 @@ from functools import partial
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec._throwaway import websites
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.bootstrap.throwaway.verdicts import websites
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.throwaway import APPLICATION_NOT_SERVED
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary._throwaway_rules import APPLICATION_NOT_SERVED
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.wiring import Wait
 
 scenarios("bootstrap/selected_applications.feature")
 

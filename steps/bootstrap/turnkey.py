@@ -11,44 +11,44 @@ from typing import TYPE_CHECKING
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec._throwaway.workspace import Workspace
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.health.gitops import settling
-from clusterspec.inventory import Planned
-from clusterspec.inventory._throwaway import Throwaway
-from clusterspec.inventory.planned import to_plain_inventory
-from clusterspec.inventory.timeouts import DEFAULT_TIMEOUTS
-from clusterspec.probes import kubernetes
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.oidc.relying_party import SignedIn, Start
-from clusterspec.probes.workloads import restarts
-from clusterspec.probes.workloads._control_plane import is_control_plane
-from clusterspec.steps.bootstrap.rules import (
+from clusterspec.bootstrap.throwaway.workspace import Workspace
+from clusterspec.check.health.gitops import settling
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.bootstrap import (
     BOOTSTRAP_TOO_SLOW,
     FLUX_NOT_SETTLED,
     START_NOT_CLEAN,
     UNIT_NOT_READY,
     UNIT_OUT_OF_ORDER,
 )
-from clusterspec.steps.vocabulary.bootstraps import BOOTSTRAP, get_failed_unit, list_unit_problems
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import SsoUsers
-from clusterspec.steps.vocabulary.platform import every_node_is_ready
-from clusterspec.steps.vocabulary.record import Recorder, no_findings, require_any
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
-from clusterspec.steps.vocabulary.rules import (
+from clusterspec.journeys.rules.shared import (
     LOGIN_NOT_COMPLETED,
     LOGIN_NOT_STARTED,
     NODE_STATE_DIFFERS,
     WORKLOAD_INCOMPLETE,
 )
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_name_ref, first_object_ref
-from clusterspec.steps.wiring import Bootstrap, ListNodeServices, Target, Wait
+from clusterspec.journeys.shared.bootstraps import BOOTSTRAP, get_failed_unit, list_unit_problems
+from clusterspec.journeys.shared.people import SsoUsers
+from clusterspec.journeys.shared.platform import every_node_is_ready
+from clusterspec.journeys.shared.record import Recorder, no_findings, require_any
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignIn, SsoApplication
+from clusterspec.journeys.subjects import blaming_last_poll, first_name_ref, first_object_ref
+from clusterspec.journeys.wiring import Bootstrap, ListNodeServices, Target, Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.oidc.relying_party import SignedIn, Start
+from clusterspec.probes.workloads import restarts
+from clusterspec.probes.workloads.control_plane import is_control_plane
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.throwaway import Throwaway
+from clusterspec.target.inventory.timeouts import DEFAULT_TIMEOUTS
+from clusterspec.target.inventory.views import to_plain_inventory
 
 if TYPE_CHECKING:
-    from clusterspec._throwaway.verdict import Verdict
+    from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict
 
 scenarios("bootstrap/turnkey.feature")
 
@@ -85,7 +85,7 @@ def _get_throwaway_verdict(target: Target) -> Verdict | None:
     if getattr(target, "provider", "") != "throwaway":
         return None
     # This module needs the optional `repository` extra.
-    from clusterspec._throwaway.verdict import Verdict  # noqa: PLC0415
+    from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict  # noqa: PLC0415
 
     settings = to_plain_inventory(target.inventory).throwaway
     return Verdict(Workspace(target.kubeconfig.parent), settings or Throwaway())

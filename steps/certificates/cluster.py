@@ -8,20 +8,20 @@ from collections.abc import Callable
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.kube.ports import API_PORT, KUBELET_PORT
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.kube.ports import API_PORT, KUBELET_PORT
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.certificates import CLUSTER_CERTIFICATE_NOT_VALID
+from clusterspec.journeys.shared.record import Recorder, RequireSome
+from clusterspec.journeys.wiring import StopAsUnsupported
 from clusterspec.probes.cluster.etcd import ETCD_PORT
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import expiry
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.certificates.rules import CLUSTER_CERTIFICATE_NOT_VALID
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome
-from clusterspec.steps.wiring import StopAsUnsupported
+from clusterspec.target.inventory import Planned
 
 scenarios("certificates/cluster.feature")
 

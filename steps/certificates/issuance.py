@@ -6,9 +6,34 @@ from datetime import UTC, datetime, timedelta
 import pytest
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, AcmeEnvironment, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch, describe_set_mismatch, format_value
+from clusterspec.journeys.rules.certificates import (
+    ISSUER_NOT_AS_PLANNED,
+    ISSUER_NOT_READY,
+    TRUST_BUNDLE_DIFFERS,
+)
+from clusterspec.journeys.rules.names import CERTIFICATE_NOT_ISSUED
+from clusterspec.journeys.rules.shared import UNEXPECTED_CERTIFICATE
+from clusterspec.journeys.shared.certificates import (
+    PORT,
+    HandshakesByHost,
+    collect_handshakes,
+    get_roots,
+    get_staging_roots,
+    is_verified,
+)
+from clusterspec.journeys.shared.record import Recorder, RequireSome, require_any
+from clusterspec.journeys.shared.websites import (
+    MakeWebsites,
+    ScratchWebsite,
+    Websites,
+    websites_of_the_cluster,
+)
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import Scratch, StopAsUnsupported, Wait
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
@@ -17,28 +42,7 @@ from clusterspec.probes.pki.cert_manager import CertificateResource, Issuer
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.certificates.rules import ISSUER_NOT_AS_PLANNED, ISSUER_NOT_READY, TRUST_BUNDLE_DIFFERS
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import (
-    PORT,
-    HandshakesByHost,
-    collect_handshakes,
-    get_roots,
-    get_staging_roots,
-    is_verified,
-)
-from clusterspec.steps.vocabulary.messages import describe_mismatch, describe_set_mismatch, format_value
-from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, require_any
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.vocabulary.websites import (
-    MakeWebsites,
-    ScratchWebsite,
-    Websites,
-    websites_of_the_cluster,
-)
-from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
+from clusterspec.target.inventory import Acme, AcmeEnvironment, Planned
 
 scenarios("certificates/issuance.feature")
 

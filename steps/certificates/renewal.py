@@ -9,10 +9,19 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.health.operators.reconciliation import RENEWAL_OVERDUE
-from clusterspec.inventory import Acme, Planned
+from clusterspec.check.health.operators.reconciliation import RENEWAL_OVERDUE
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.certificates import RENEWAL_NOT_SCHEDULED
+from clusterspec.journeys.rules.names import CERTIFICATE_NOT_ISSUED
+from clusterspec.journeys.rules.shared import UNEXPECTED_CERTIFICATE
+from clusterspec.journeys.shared.certificates import PORT, is_verified
+from clusterspec.journeys.shared.record import RequireSome, require_any
+from clusterspec.journeys.shared.websites import MakeWebsites, ScratchWebsite
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import Scratch, StopAsUnsupported, Wait
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
@@ -22,16 +31,7 @@ from clusterspec.probes.pki.certificates import Certificate
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.certificates.rules import RENEWAL_NOT_SCHEDULED
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, is_verified
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.name_rules import CERTIFICATE_NOT_ISSUED
-from clusterspec.steps.vocabulary.record import RequireSome, require_any
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.vocabulary.websites import MakeWebsites, ScratchWebsite
-from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("certificates/renewal.feature")
 

@@ -8,22 +8,22 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, AcmeEnvironment, Planned
-from clusterspec.jsonobjects import get_mapping
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import get_mapping
+from clusterspec.journeys import subjects
+from clusterspec.journeys.rules.certificates import ISSUER_NOT_READY
+from clusterspec.journeys.rules.shared import UNEXPECTED_CERTIFICATE
+from clusterspec.journeys.shared.certificates import PORT, get_roots, is_verified
+from clusterspec.journeys.shared.record import nothing_found
+from clusterspec.journeys.shared.websites import MakeWebsites
+from clusterspec.journeys.wiring import Scratch, StopAsUnsupported, Wait
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.pki import accounts, tls
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.certificates.rules import ISSUER_NOT_READY
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, get_roots, is_verified
-from clusterspec.steps.vocabulary.record import nothing_found
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.websites import MakeWebsites
-from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
+from clusterspec.target.inventory import Acme, AcmeEnvironment, Planned
 
 scenarios("certificates/switch.feature")
 

@@ -9,20 +9,20 @@ from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.certificates import TESTSSL_DISAGREES, TLS_WEAKNESS
+from clusterspec.journeys.shared.certificates import collect_handshakes
+from clusterspec.journeys.shared.node_addresses import RequireProgram
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.websites import Websites
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import testssl
 from clusterspec.probes.pki.testssl import Report
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.certificates.rules import TESTSSL_DISAGREES, TLS_WEAKNESS
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import collect_handshakes
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.node_addresses import RequireProgram
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.websites import Websites
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("certificates/tls.feature")
 

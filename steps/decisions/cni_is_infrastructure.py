@@ -4,16 +4,16 @@ import re
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.decisions import CNI_MANAGED_BY_GITOPS
+from clusterspec.journeys.rules.shared import NONE_EXISTS
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.subjects import first_object_ref
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.objects import Object
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.decisions.rules import CNI_MANAGED_BY_GITOPS
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import first_object_ref
 
 scenarios("decisions/cni_is_infrastructure.feature")
 

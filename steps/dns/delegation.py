@@ -6,27 +6,27 @@ from ipaddress import IPv4Address
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Planned
-from clusterspec.probes.nameservers import dns, zone, zonemaster
-from clusterspec.probes.nameservers.dns import Answer
-from clusterspec.probes.nameservers.zonemaster import Message
-from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.dns.rules import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.dns import (
     DELEGATION_DIFFERS,
     PRIVATE_ADDRESS_IN_ZONE,
     SOA_DIFFERS,
     ZONEMASTER_DIFFERS,
 )
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import NameServers, RequireDnsProtocol, ZoneRecords, has_only_address
-from clusterspec.steps.vocabulary.node_addresses import RequireProgram
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
-from clusterspec.steps.wiring import StopAsUnsupported
+from clusterspec.journeys.rules.names import ZONE_NOT_SERVED
+from clusterspec.journeys.rules.shared import UNEXPECTED_DNS_ANSWER
+from clusterspec.journeys.shared.names import NameServers, RequireDnsProtocol, ZoneRecords, has_only_address
+from clusterspec.journeys.shared.node_addresses import RequireProgram
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.wiring import StopAsUnsupported
+from clusterspec.probes.nameservers import dns, zone, zonemaster
+from clusterspec.probes.nameservers.dns import Answer
+from clusterspec.probes.nameservers.zonemaster import Message
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.vantage import Vantage
+from clusterspec.target.inventory import Planned
 
 scenarios("dns/delegation.feature")
 

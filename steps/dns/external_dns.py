@@ -8,17 +8,13 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Planned
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.nameservers import published, zone
-from clusterspec.probes.nameservers.published import Host, OwnershipRecord
-from clusterspec.probes.nameservers.transfer import Record
-from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.name_rules import OTHER_RECORD_CHANGED, RECORD_LEFT_BEHIND
-from clusterspec.steps.vocabulary.names import (
+from clusterspec.check.websites import routes
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.names import OTHER_RECORD_CHANGED, RECORD_LEFT_BEHIND
+from clusterspec.journeys.rules.shared import RECORD_NOT_WRITTEN, ZONE_NOT_TRANSFERRED
+from clusterspec.journeys.shared.names import (
     NameServers,
     PublishedIngress,
     PublishIngress,
@@ -29,10 +25,14 @@ from clusterspec.steps.vocabulary.names import (
     has_only_address,
     is_nxdomain,
 )
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.rules import RECORD_NOT_WRITTEN, ZONE_NOT_TRANSFERRED
-from clusterspec.steps.wiring import Scratch, Wait
-from clusterspec.websites import routes
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.wiring import Scratch, Wait
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import published, zone
+from clusterspec.probes.nameservers.published import Host, OwnershipRecord
+from clusterspec.probes.nameservers.transfer import Record
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.target.inventory import Planned
 
 scenarios("dns/external_dns.feature")
 

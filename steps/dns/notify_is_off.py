@@ -4,18 +4,13 @@ from collections.abc import Callable, Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.probes.nameservers import notify, powerdns
-from clusterspec.probes.nameservers.notify import Capture
-from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.dns.rules import NOTIFY_NOT_OFF
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.names import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.dns import NOTIFY_NOT_OFF
+from clusterspec.journeys.rules.shared import UNEXPECTED_DNS_ANSWER
+from clusterspec.journeys.shared.names import (
     NameServers,
     PublishedIngress,
     PublishIngress,
@@ -23,9 +18,14 @@ from clusterspec.steps.vocabulary.names import (
     find_unresolved_hosts,
     new_ingress_at_primary,
 )
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
-from clusterspec.steps.wiring import StopAsUnsupported, Wait
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import StopAsUnsupported, Wait
+from clusterspec.probes.nameservers import notify, powerdns
+from clusterspec.probes.nameservers.notify import Capture
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.target.inventory import Planned
 
 scenarios("dns/notify_is_off.feature")
 

@@ -7,9 +7,22 @@ from collections.abc import Callable
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_set_mismatch, format_value
+from clusterspec.journeys.rules.dns import NAME_SERVER_ACCESS_DIFFERS, POWERDNS_SETTING_DIFFERS
+from clusterspec.journeys.rules.names import CLUSTER_DNS_FAILS, ZONE_NOT_SERVED
+from clusterspec.journeys.rules.shared import TEST_POD_NOT_READY
+from clusterspec.journeys.shared.names import (
+    NXDOMAIN,
+    NameServers,
+    RequireDnsProtocol,
+    VantageOf,
+    has_only_address,
+)
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import GetNodeVantage, Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import corefile, dns, powerdns
@@ -17,20 +30,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.powerdns import Pod
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, POWERDNS_SETTING_DIFFERS
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import describe_set_mismatch, format_value
-from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS, ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import (
-    NXDOMAIN,
-    NameServers,
-    RequireDnsProtocol,
-    VantageOf,
-    has_only_address,
-)
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.wiring import GetNodeVantage, Scratch, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("dns/powerdns.feature")
 

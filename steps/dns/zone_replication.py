@@ -8,9 +8,29 @@ from collections.abc import Callable, Iterable
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch
+from clusterspec.journeys.rules.dns import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
+from clusterspec.journeys.rules.names import ZONE_NOT_SERVED
+from clusterspec.journeys.rules.shared import ZONE_NOT_TRANSFERRED
+from clusterspec.journeys.shared.fault_injection import ActiveFaults
+from clusterspec.journeys.shared.names import (
+    Axfr,
+    NameServers,
+    PublishedIngress,
+    PublishIngress,
+    TimeoutsByName,
+    VantageOf,
+    ZoneRecords,
+    await_at_primary,
+    await_at_vps,
+    await_zone_replication,
+    request_axfr,
+)
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import InjectFault, KillPod, ScratchZone, Wait
 from clusterspec.probes.nameservers import dns, powerdns, zone
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.serials import InStep
@@ -28,27 +48,7 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.dns.rules import NAME_SERVER_ACCESS_DIFFERS, SOA_DIFFERS, TRANSFER_INCOMPLETE
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
-from clusterspec.steps.vocabulary.messages import describe_mismatch
-from clusterspec.steps.vocabulary.name_rules import ZONE_NOT_SERVED
-from clusterspec.steps.vocabulary.names import (
-    Axfr,
-    NameServers,
-    PublishedIngress,
-    PublishIngress,
-    TimeoutsByName,
-    VantageOf,
-    ZoneRecords,
-    await_at_primary,
-    await_at_vps,
-    await_zone_replication,
-    request_axfr,
-)
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import ZONE_NOT_TRANSFERRED
-from clusterspec.steps.wiring import InjectFault, KillPod, ScratchZone, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("dns/zone_replication.feature")
 

@@ -9,21 +9,21 @@ from dataclasses import replace
 import yaml
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.probes.gitops.applied import Applied
-from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED, DEPENDENCY_NOT_AWAITED, PUSH_NOT_REPORTED
-from clusterspec.steps.vocabulary.flux import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.gitops import COMMIT_NOT_APPLIED, DEPENDENCY_NOT_AWAITED, PUSH_NOT_REPORTED
+from clusterspec.journeys.rules.shared import TEST_POD_NOT_READY
+from clusterspec.journeys.shared.flux import (
     INTERVAL,
     Flux,
     ScratchFlux,
     build_reconcile_timeouts,
     pod_manifest,
 )
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.wiring import GitBranch, StopAsUnsupported, Wait
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.wiring import GitBranch, StopAsUnsupported, Wait
+from clusterspec.probes.gitops.applied import Applied
+from clusterspec.target.inventory import Planned
 
 scenarios("gitops/commits.feature")
 

@@ -8,13 +8,13 @@ from datetime import timedelta
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys import subjects
+from clusterspec.journeys.rules.gitops import COMMIT_NOT_APPLIED
+from clusterspec.journeys.shared.flux import Flux, build_reconcile_timeouts
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.wiring import EditOwner, Wait
 from clusterspec.probes.gitops import ownership
-from clusterspec.steps.gitops.rules import COMMIT_NOT_APPLIED
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.flux import Flux, build_reconcile_timeouts
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.wiring import EditOwner, Wait
 
 scenarios("gitops/drift.feature")
 

@@ -6,20 +6,17 @@ from functools import partial
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rules import NOT_READY
-from clusterspec.health.gitops import custom_resources
-from clusterspec.health.operators import suspensions
-from clusterspec.health.operators.status_conditions import CONDITION_FAILED
-from clusterspec.health.scenarios.definitions import SCENARIOS
-from clusterspec.probes.gitops import flux as probe
-from clusterspec.probes.gitops import flux_history, git
-from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
-from clusterspec.probes.gitops.git import Remote
-from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.gitops.rules import (
+from clusterspec.check.health.gitops import custom_resources
+from clusterspec.check.health.operators import suspensions
+from clusterspec.check.health.operators.status_conditions import CONDITION_FAILED
+from clusterspec.check.health.scenarios.definitions import SCENARIOS
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rules import NOT_READY
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.gitops import (
     APPLIED_COMMIT_GONE,
     ARTIFACT_NOT_SERVED,
     COMMIT_NOT_APPLIED,
@@ -27,14 +24,17 @@ from clusterspec.steps.gitops.rules import (
     FLUX_ALERT_NOT_SENT,
     UPGRADED_WITHOUT_COMMIT,
 )
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.flux import READERS_BY_KIND, Flux, build_reconcile_timeouts, filter_by_name
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, nothing_found, require_any
-from clusterspec.steps.vocabulary.rules import CONDITION_NOT_MET
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.wiring import GetHealthSnapshot, RunHealthCheck, StopAsUnsupported, Wait
+from clusterspec.journeys.rules.shared import CONDITION_NOT_MET
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.flux import READERS_BY_KIND, Flux, build_reconcile_timeouts, filter_by_name
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, nothing_found, require_any
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import GetHealthSnapshot, RunHealthCheck, StopAsUnsupported, Wait
+from clusterspec.probes.gitops import flux as probe
+from clusterspec.probes.gitops import flux_history, git
+from clusterspec.probes.gitops.flux import Kustomization, Reconciled, Source
+from clusterspec.probes.gitops.git import Remote
+from clusterspec.probes.vantage import Vantage
 
 scenarios("gitops/flux.feature")
 

@@ -8,19 +8,19 @@ from datetime import timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.probes.gitops import applied, flux
-from clusterspec.steps.gitops.rules import FLUX_ALERT_NOT_SENT, MISTAKE_NOT_REPORTED
-from clusterspec.steps.vocabulary.flux import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.gitops import FLUX_ALERT_NOT_SENT, MISTAKE_NOT_REPORTED
+from clusterspec.journeys.rules.shared import TEST_POD_NOT_READY
+from clusterspec.journeys.shared.flux import (
     INTERVAL,
     UNKNOWN_LOGIN,
     ScratchFlux,
     build_reconcile_timeouts,
     pod_manifest,
 )
-from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.wiring import GitBranch, Scratch, Wait
+from clusterspec.journeys.wiring import GitBranch, Scratch, Wait
+from clusterspec.probes.gitops import applied, flux
 
 scenarios("gitops/mistakes.feature")
 

@@ -7,15 +7,15 @@ from collections.abc import Sequence
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.health.gitops.ownership_conflicts import APPLIED_TWICE
+from clusterspec.check.health.gitops.ownership_conflicts import APPLIED_TWICE
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.gitops import EDITED_BY_HAND, NOT_IN_GIT
+from clusterspec.journeys.shared.flux import Flux
+from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes.gitops import ownership
-from clusterspec.steps.gitops.rules import EDITED_BY_HAND, NOT_IN_GIT
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.flux import Flux
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("gitops/ownership.feature")
 

@@ -9,11 +9,19 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned, signin
-from clusterspec.inventory.planned import to_plain_inventory
+from clusterspec.check.websites import entrances
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.identity import FORGED_IDENTITY_ACCEPTED, TEST_ACCOUNT_REFUSED
+from clusterspec.journeys.rules.shared import LOGIN_NOT_COMPLETED
+from clusterspec.journeys.shared.entrances import FollowLogins, Logins, Website
+from clusterspec.journeys.shared.people import BrowserWindows, SsoUsers
+from clusterspec.journeys.shared.record import Recorder, no_findings
+from clusterspec.journeys.shared.relying_parties import SecretFile
+from clusterspec.journeys.steps.journey import Journey
+from clusterspec.journeys.subjects import first_name_ref
+from clusterspec.journeys.wiring import CredentialFile
 from clusterspec.probes.browser import any_login
 from clusterspec.probes.browser.any_login import IDENTITY_PROVIDER_LABEL, Account, Outcome
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused
@@ -22,16 +30,8 @@ from clusterspec.probes.oidc import authorization, forgeries
 from clusterspec.probes.oidc.forgeries import Cookies
 from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.steps.identity.rules import FORGED_IDENTITY_ACCEPTED, TEST_ACCOUNT_REFUSED
-from clusterspec.steps.vocabulary.entrances import FollowLogins, Logins, Website
-from clusterspec.steps.vocabulary.library.journey import Journey
-from clusterspec.steps.vocabulary.people import BrowserWindows, SsoUsers
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.relying_parties import SecretFile
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
-from clusterspec.steps.vocabulary.subjects import first_name_ref
-from clusterspec.steps.wiring import CredentialFile
-from clusterspec.websites import entrances
+from clusterspec.target.inventory import Planned, signin
+from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("identity/any_account.feature")
 

@@ -10,10 +10,19 @@ from dataclasses import dataclass, replace
 
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.inventory import Inventory, signin
+from clusterspec.check.websites import sign_in
+from clusterspec.check.websites.sign_in import LOGIN_ADDRESS_INTERNAL, LOGIN_UNAVAILABLE
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.journeys.rules.identity import (
+    FORGED_IDENTITY_ACCEPTED,
+    LOGIN_AT_OTHER_PROVIDER,
+    LOGIN_MISSING,
+)
+from clusterspec.journeys.rules.shared import PROVIDER_ENDPOINT_FAILS
+from clusterspec.journeys.shared.entrances import MAX_CONCURRENT_VISITS, FollowLogins, Logins, Website
+from clusterspec.journeys.shared.record import Recorder, no_findings
+from clusterspec.journeys.subjects import first_name_ref
 from clusterspec.probes import refusals
 from clusterspec.probes.oidc import authorization, forgeries, issuers
 from clusterspec.probes.oidc.authorization import ForeignRedirect, Reply
@@ -21,18 +30,9 @@ from clusterspec.probes.oidc.forgeries import Tried
 from clusterspec.probes.oidc.issuers import Provider
 from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.together import map_concurrently
-from clusterspec.steps.identity.rules import (
-    FORGED_IDENTITY_ACCEPTED,
-    LOGIN_AT_OTHER_PROVIDER,
-    LOGIN_MISSING,
-)
-from clusterspec.steps.vocabulary.entrances import MAX_CONCURRENT_VISITS, FollowLogins, Logins, Website
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.rules import PROVIDER_ENDPOINT_FAILS
-from clusterspec.steps.vocabulary.subjects import first_name_ref
-from clusterspec.websites import sign_in
-from clusterspec.websites.sign_in import LOGIN_ADDRESS_INTERNAL, LOGIN_UNAVAILABLE
+from clusterspec.target.inventory import Inventory, signin
 
 scenarios("identity/any_provider.feature")
 

@@ -5,21 +5,21 @@ from dataclasses import dataclass
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.probes.oidc import tokens
-from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
-from clusterspec.steps.identity.rules import CODE_EXCHANGE_DIFFERS
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import SsoUser
-from clusterspec.steps.vocabulary.provider import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.identity import CODE_EXCHANGE_DIFFERS
+from clusterspec.journeys.shared.people import SsoUser
+from clusterspec.journeys.shared.provider import (
     AuthorizationGrant,
     GetOidcClient,
     OidcClient,
     TokenExchangeResult,
 )
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import AwaitCodeExpiry
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import AwaitCodeExpiry
+from clusterspec.probes.oidc import tokens
+from clusterspec.probes.oidc.tokens import RefusedExchange, Tokens
 
 scenarios("identity/codes.feature")
 

@@ -6,9 +6,25 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Identity, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.shared import (
+    INVALID_LOGIN_NOT_REJECTED,
+    LOGIN_NOT_COMPLETED,
+    LOGIN_NOT_STARTED,
+)
+from clusterspec.journeys.shared.people import SsoUser
+from clusterspec.journeys.shared.provider import GetOidcClient
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import (
+    AwaitCodeExpiry,
+    GetSsoApplication,
+    LoginAttempt,
+    SignIn,
+    SsoApplication,
+)
+from clusterspec.journeys.wiring import StopAsUnsupported
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import (
     REASON_AUDIENCE,
@@ -21,23 +37,7 @@ from clusterspec.probes.oidc.relying_party import (
 from clusterspec.probes.oidc.signin import REASON_REDIRECT_URI, Callback, Denied, LoginPage
 from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import SsoUser
-from clusterspec.steps.vocabulary.provider import GetOidcClient
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import (
-    AwaitCodeExpiry,
-    GetSsoApplication,
-    LoginAttempt,
-    SignIn,
-    SsoApplication,
-)
-from clusterspec.steps.vocabulary.rules import (
-    INVALID_LOGIN_NOT_REJECTED,
-    LOGIN_NOT_COMPLETED,
-    LOGIN_NOT_STARTED,
-)
-from clusterspec.steps.wiring import StopAsUnsupported
+from clusterspec.target.inventory import Identity, Planned
 
 scenarios("identity/forgeries.feature")
 

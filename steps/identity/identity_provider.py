@@ -7,9 +7,22 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.identity import (
+    CODE_EXCHANGE_DIFFERS,
+    DISCOVERY_UNUSABLE,
+    SIGNING_KEYS_UNUSABLE,
+    TOKEN_CLAIMS_DIFFER,
+    TOKEN_TIMES_WRONG,
+)
+from clusterspec.journeys.rules.shared import NONE_EXISTS, PROVIDER_ENDPOINT_FAILS, UNEXPECTED_CERTIFICATE
+from clusterspec.journeys.shared.certificates import PORT, is_verified
+from clusterspec.journeys.shared.people import SsoUser
+from clusterspec.journeys.shared.provider import AuthorizationGrant, GetOidcClient, OidcClient
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.subjects import first_name_ref
 from clusterspec.probes.oidc import keys, tokens
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.keys import Keys, Signed
@@ -19,20 +32,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.identity.rules import (
-    CODE_EXCHANGE_DIFFERS,
-    DISCOVERY_UNUSABLE,
-    SIGNING_KEYS_UNUSABLE,
-    TOKEN_CLAIMS_DIFFER,
-    TOKEN_TIMES_WRONG,
-)
-from clusterspec.steps.vocabulary.certificates import PORT, is_verified
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import SsoUser
-from clusterspec.steps.vocabulary.provider import AuthorizationGrant, GetOidcClient, OidcClient
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS, PROVIDER_ENDPOINT_FAILS, UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.subjects import first_name_ref
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("identity/identity_provider.feature")
 

@@ -7,22 +7,22 @@ from dataclasses import dataclass
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.identity import (
+    AUTHORIZATION_REQUEST_DIFFERS,
+    LOGIN_PAGE_NOT_SHOWN,
+    STATE_PREDICTABLE,
+)
+from clusterspec.journeys.rules.shared import LOGIN_NOT_STARTED
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SsoApplication
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.signin import LoginPage
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.steps.identity.rules import (
-    AUTHORIZATION_REQUEST_DIFFERS,
-    LOGIN_PAGE_NOT_SHOWN,
-    STATE_PREDICTABLE,
-)
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SsoApplication
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_STARTED
+from clusterspec.target.inventory import Planned
 
 scenarios("identity/login_start.feature")
 

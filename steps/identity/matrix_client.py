@@ -8,21 +8,21 @@ from functools import partial
 
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.applications.matrix import api
-from clusterspec.findings.blame import blaming
-from clusterspec.probes.oidc.relying_party import REASON_CODE, Refusal, SignedIn
-from clusterspec.probes.oidc.walk import Page
-from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import SsoUser
-from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
-from clusterspec.steps.vocabulary.rules import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.shared import (
     INVALID_LOGIN_NOT_REJECTED,
     LOGIN_NOT_COMPLETED,
     LOGIN_NOT_STARTED,
 )
+from clusterspec.journeys.shared.people import SsoUser
+from clusterspec.journeys.shared.rate_limits import retry_rate_limited
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignIn, SsoApplication
+from clusterspec.probes.oidc.relying_party import REASON_CODE, Refusal, SignedIn
+from clusterspec.probes.oidc.walk import Page
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.products.matrix import api
 
 scenarios("identity/matrix_client.feature")
 

@@ -2,13 +2,13 @@
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.rules.shared import CODE_NOT_ISSUED, INVALID_LOGIN_NOT_REJECTED
+from clusterspec.journeys.shared.people import SsoUser, SsoUsers
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, LoginAttempt, SignIn
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.signin import REASON_CREDENTIALS, REASON_DISABLED, REASON_FORBIDDEN, Denied
-from clusterspec.steps.vocabulary.people import SsoUser, SsoUsers
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, LoginAttempt, SignIn
-from clusterspec.steps.vocabulary.rules import CODE_NOT_ISSUED, INVALID_LOGIN_NOT_REJECTED
+from clusterspec.target.inventory import Planned
 
 scenarios("identity/refusals.feature")
 

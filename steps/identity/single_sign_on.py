@@ -6,10 +6,14 @@ from functools import partial
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.applications.application import EMAIL, ROLE, SOURCE
-from clusterspec.applications.support import get_unsupported_reason
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Identity, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.identity import ACCOUNT_DIFFERS, ROLE_DIFFERS, SESSION_NOT_ENDED
+from clusterspec.journeys.shared.people import BrowserWindows, SsoUser, SsoUsers
+from clusterspec.journeys.shared.rate_limits import retry_rate_limited
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SsoApplication
+from clusterspec.journeys.wiring import StopAsUnsupported
 from clusterspec.probes.browser import login
 from clusterspec.probes.browser.login import Outcome, SignedOut
 from clusterspec.probes.browser.outcomes import Landed, Stuck
@@ -18,14 +22,10 @@ from clusterspec.probes.browser.session import Visitor
 from clusterspec.probes.browser.site import Site
 from clusterspec.probes.oidc.relying_party import Account
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.products.application import EMAIL, ROLE, SOURCE
+from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.identity.rules import ACCOUNT_DIFFERS, ROLE_DIFFERS, SESSION_NOT_ENDED
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.people import BrowserWindows, SsoUser, SsoUsers
-from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SsoApplication
-from clusterspec.steps.wiring import StopAsUnsupported
+from clusterspec.target.inventory import Identity, Planned
 
 scenarios("identity/single_sign_on.feature")
 

@@ -3,14 +3,14 @@
 import pytest
 from pytest_bdd import scenarios, then
 
-from clusterspec.inventory import LeftOut, Planned
-from clusterspec.inventory.cni import Cilium
+from clusterspec.journeys.shared.monitoring import AwaitNoFindings
+from clusterspec.journeys.shared.record import Recorder, RequireSome
+from clusterspec.journeys.wiring import GetNodeVantage, GetPodVantage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import cilium, cilium_mesh
 from clusterspec.probes.network.cilium import Agents
-from clusterspec.steps.vocabulary.monitoring import AwaitNoFindings
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome
-from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage
+from clusterspec.target.inventory import LeftOut, Planned
+from clusterspec.target.inventory.cni import Cilium
 
 scenarios("networking/cilium.feature")
 

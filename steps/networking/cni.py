@@ -5,9 +5,20 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.names import CLUSTER_DNS_FAILS
+from clusterspec.journeys.rules.networking import POD_NOT_REACHED, SERVICE_NOT_REACHED
+from clusterspec.journeys.rules.shared import NONE_EXISTS
+from clusterspec.journeys.shared import node_addresses
+from clusterspec.journeys.shared.egress_clients import EgressClients
+from clusterspec.journeys.shared.load_balancers import REQUESTS_PER_POD, Balanced, ServiceCalls
+from clusterspec.journeys.shared.pods import EchoPods, StartEchoPods
+from clusterspec.journeys.shared.record import Recorder, nothing_found
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import GetNodeVantage, GetPodVantage, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod, Service
 from clusterspec.probes.nameservers import dns
@@ -16,17 +27,7 @@ from clusterspec.probes.network import greeting
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.networking.rules import POD_NOT_REACHED, SERVICE_NOT_REACHED
-from clusterspec.steps.vocabulary import node_addresses, subjects
-from clusterspec.steps.vocabulary.egress_clients import EgressClients
-from clusterspec.steps.vocabulary.load_balancers import REQUESTS_PER_POD, Balanced, ServiceCalls
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.name_rules import CLUSTER_DNS_FAILS
-from clusterspec.steps.vocabulary.pods import EchoPods, StartEchoPods
-from clusterspec.steps.vocabulary.record import Recorder, nothing_found
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Wait
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("networking/cni.feature")
 

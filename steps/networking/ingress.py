@@ -4,20 +4,14 @@ from collections import Counter
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.health.ingress.ingresses import HOST_CLAIMED_TWICE
-from clusterspec.inventory import Planned
-from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.pki import tls
-from clusterspec.probes.pki.tls import Handshake
-from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.web import ingresses
-from clusterspec.probes.web.http import Response
-from clusterspec.steps.networking.rules import (
+from clusterspec.check.health.ingress.ingresses import HOST_CLAIMED_TWICE
+from clusterspec.check.websites import routes
+from clusterspec.check.websites.browser import describe_response
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.networking import (
     CLIENT_ADDRESS_FILTERED,
     DEFAULT_CLASS_DIFFERS,
     HTTP_NOT_REDIRECTED,
@@ -27,17 +21,23 @@ from clusterspec.steps.networking.rules import (
     INGRESS_WITHOUT_TLS,
     UNKNOWN_HOST_SERVED,
 )
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, collect_handshakes
-from clusterspec.steps.vocabulary.ingress import controller_pods, is_spread_as_planned
-from clusterspec.steps.vocabulary.ingress_answers import is_https_redirect, list_covered_hosts
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, require_any
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.websites import Websites, request_at
-from clusterspec.steps.wiring import Wait
-from clusterspec.websites import routes
-from clusterspec.websites.browser import describe_response
+from clusterspec.journeys.rules.shared import UNEXPECTED_CERTIFICATE
+from clusterspec.journeys.shared.certificates import PORT, collect_handshakes
+from clusterspec.journeys.shared.ingress import controller_pods, is_spread_as_planned
+from clusterspec.journeys.shared.ingress_answers import is_https_redirect, list_covered_hosts
+from clusterspec.journeys.shared.record import Recorder, RequireSome, require_any
+from clusterspec.journeys.shared.websites import Websites, request_at
+from clusterspec.journeys.wiring import Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.pki import tls
+from clusterspec.probes.pki.tls import Handshake
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.web import ingresses
+from clusterspec.probes.web.http import Response
+from clusterspec.target.inventory import Planned
 
 scenarios("networking/ingress.feature")
 

@@ -2,11 +2,11 @@
 
 from pytest_bdd import scenarios, then
 
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings
+from clusterspec.journeys.wiring import GetNodeVantage
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.network import sockets
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
-from clusterspec.steps.wiring import GetNodeVantage
 
 scenarios("networking/listeners.feature")
 

@@ -6,23 +6,23 @@ from ipaddress import IPv4Address, IPv6Address
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Node, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.networking import ADDRESS_NOT_AS_PLANNED, POOL_DIFFERS
+from clusterspec.journeys.rules.shared import POWER_NOT_SWITCHED, SERVICE_NOT_ANSWERING
+from clusterspec.journeys.shared.load_balancers import AUTO_ASSIGNED_POOL, INGRESS_POOL, LoadBalancers
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.shared.pods import EchoPods, StartEchoPods
+from clusterspec.journeys.shared.power import switch_power
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import Power, Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import AddressPool, Api
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.networking.rules import ADDRESS_NOT_AS_PLANNED, POOL_DIFFERS
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.load_balancers import AUTO_ASSIGNED_POOL, INGRESS_POOL, LoadBalancers
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.pods import EchoPods, StartEchoPods
-from clusterspec.steps.vocabulary.power import switch_power
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import POWER_NOT_SWITCHED, SERVICE_NOT_ANSWERING
-from clusterspec.steps.wiring import Power, Scratch, Wait
+from clusterspec.target.inventory import Node, Planned
 
 scenarios("networking/metallb.feature")
 

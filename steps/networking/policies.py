@@ -9,19 +9,19 @@ from dataclasses import dataclass, replace
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.networking import ALLOWED_CLIENT_BLOCKED, POLICY_NOT_ENFORCED, POLICY_UNSTEADY
+from clusterspec.journeys.shared.load_balancers import CALL_SCRIPT, Balanced, parse_responses
+from clusterspec.journeys.shared.pods import StartEchoPods
+from clusterspec.journeys.shared.record import nothing_found
+from clusterspec.journeys.wiring import GetPodVantage, Scratch, Wait
 from clusterspec.probes.kubernetes import Pod
 from clusterspec.probes.network import greeting
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.networking.rules import ALLOWED_CLIENT_BLOCKED, POLICY_NOT_ENFORCED, POLICY_UNSTEADY
-from clusterspec.steps.vocabulary.load_balancers import CALL_SCRIPT, Balanced, parse_responses
-from clusterspec.steps.vocabulary.pods import StartEchoPods
-from clusterspec.steps.vocabulary.record import nothing_found
-from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("networking/policies.feature")
 

@@ -10,8 +10,49 @@ from dataclasses import dataclass, field
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.names import (
+    CERTIFICATE_NOT_ISSUED,
+    OTHER_RECORD_CHANGED,
+    RECORD_LEFT_BEHIND,
+    ZONE_NOT_SERVED,
+)
+from clusterspec.journeys.rules.networking import (
+    PLANNED_LOGIN_MISSING,
+    UNPLANNED_HOST_PUBLIC,
+    UPLOAD_NOT_ACCEPTED,
+)
+from clusterspec.journeys.rules.shared import (
+    RECORD_NOT_WRITTEN,
+    UNEXPECTED_ANSWER,
+    UNEXPECTED_DNS_ANSWER,
+    ZONE_NOT_TRANSFERRED,
+)
+from clusterspec.journeys.shared.logins import (
+    Visits,
+    describe_visits,
+    find_unprotected,
+    is_answer,
+    visit_paths,
+)
+from clusterspec.journeys.shared.names import TimeoutsByName, ZoneRecords, is_nxdomain
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.websites import (
+    MakeWebsites,
+    ResponseClassifier,
+    ScratchWebsite,
+    Websites,
+    expand_wildcard,
+    identify_responder,
+    is_same_response,
+    request_https,
+    resolve,
+    resolves_to,
+)
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import Scratch, Wait
 from clusterspec.probes.cluster.kubeapi import TEST_OBJECTS_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import dns
@@ -27,48 +68,7 @@ from clusterspec.probes.web import anonymous, ingresses, pages, sessions
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Announced
-from clusterspec.steps.networking.rules import (
-    PLANNED_LOGIN_MISSING,
-    UNPLANNED_HOST_PUBLIC,
-    UPLOAD_NOT_ACCEPTED,
-)
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.logins import (
-    Visits,
-    describe_visits,
-    find_unprotected,
-    is_answer,
-    visit_paths,
-)
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.name_rules import (
-    CERTIFICATE_NOT_ISSUED,
-    OTHER_RECORD_CHANGED,
-    RECORD_LEFT_BEHIND,
-    ZONE_NOT_SERVED,
-)
-from clusterspec.steps.vocabulary.names import TimeoutsByName, ZoneRecords, is_nxdomain
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import (
-    RECORD_NOT_WRITTEN,
-    UNEXPECTED_ANSWER,
-    UNEXPECTED_DNS_ANSWER,
-    ZONE_NOT_TRANSFERRED,
-)
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.vocabulary.websites import (
-    MakeWebsites,
-    ResponseClassifier,
-    ScratchWebsite,
-    Websites,
-    expand_wildcard,
-    identify_responder,
-    is_same_response,
-    request_https,
-    resolve,
-    resolves_to,
-)
-from clusterspec.steps.wiring import Scratch, Wait
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("networking/public_path.feature")
 

@@ -7,10 +7,14 @@ from collections.abc import Mapping, Sequence
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.kube.ports import API_PORT
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.kube.ports import API_PORT
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.networking import API_VIP_PUBLIC, VPS_NOT_REACHED, VPS_ROUTE_DIFFERS
+from clusterspec.journeys.shared.node_addresses import AddressOf
+from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import routes, tcp
@@ -18,15 +22,7 @@ from clusterspec.probes.network.routes import NetworkPath
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.networking.rules import (
-    API_VIP_PUBLIC,
-    VPS_NOT_REACHED,
-    VPS_ROUTE_DIFFERS,
-)
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.node_addresses import AddressOf
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.target.inventory import Planned
 
 scenarios("networking/routes.feature")
 

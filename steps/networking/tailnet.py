@@ -6,9 +6,9 @@ them serves the route at a time.
 
 from pytest_bdd import given, scenarios, then
 
+from clusterspec.journeys.shared.record import Recorder, no_findings
 from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint, filter_reachable
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
 
 scenarios("networking/tailnet.feature")
 

@@ -2,12 +2,12 @@
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.inventory import Planned
+from clusterspec.journeys.shared.record import Recorder, no_findings
+from clusterspec.journeys.wiring import GetNodeVantage
 from clusterspec.probes.network import routes
 from clusterspec.probes.tailnet import rules
 from clusterspec.probes.tailnet.survey import TcpEndpoint
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.wiring import GetNodeVantage
+from clusterspec.target.inventory import Planned
 
 scenarios("networking/tailnet_nodes.feature")
 

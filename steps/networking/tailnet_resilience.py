@@ -6,16 +6,16 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Node, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.networking import VIP_NOT_REACHED
+from clusterspec.journeys.shared.fault_injection import ActiveFaults
+from clusterspec.journeys.shared.power import switch_power
+from clusterspec.journeys.shared.record import Recorder, nothing_found
+from clusterspec.journeys.wiring import Power, Wait
 from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.networking.rules import VIP_NOT_REACHED
-from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
-from clusterspec.steps.vocabulary.power import switch_power
-from clusterspec.steps.vocabulary.record import Recorder, nothing_found
-from clusterspec.steps.wiring import Power, Wait
+from clusterspec.target.inventory import Node, Planned
 
 scenarios("networking/tailnet_resilience.feature")
 

@@ -5,13 +5,13 @@ from urllib.parse import urlsplit
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.inventory import Acme
+from clusterspec.journeys.shared.egress_clients import EgressClients
+from clusterspec.journeys.shared.pods import EchoPods
+from clusterspec.journeys.shared.record import nothing_found
+from clusterspec.journeys.wiring import GetPodVantage, Wait
 from clusterspec.probes.network import traffic
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.egress_clients import EgressClients
-from clusterspec.steps.vocabulary.pods import EchoPods
-from clusterspec.steps.vocabulary.record import nothing_found
-from clusterspec.steps.wiring import GetPodVantage, Wait
+from clusterspec.target.inventory import Acme
 
 scenarios("networking/traffic.feature")
 

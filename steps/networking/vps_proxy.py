@@ -10,9 +10,28 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.networking import (
+    IDLE_CONNECTION_LOST,
+    VPS_CERTIFICATE_NOT_VALID,
+    VPS_CHAIN_DIFFERS,
+    VPS_DOES_NOT_ANSWER_ITSELF,
+)
+from clusterspec.journeys.rules.shared import UNEXPECTED_ANSWER
+from clusterspec.journeys.shared.certificates import PORT, HandshakesByHost, collect_handshakes
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.shared.websites import (
+    MakeWebsites,
+    ScratchWebsite,
+    Websites,
+    identify_responder,
+    is_same_response,
+    request_at,
+)
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes.outcomes import NetworkFailure, Reset, TlsFailed, Truncated
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
@@ -21,26 +40,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import sessions
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.sessions import Session
-from clusterspec.steps.networking.rules import (
-    IDLE_CONNECTION_LOST,
-    VPS_CERTIFICATE_NOT_VALID,
-    VPS_CHAIN_DIFFERS,
-    VPS_DOES_NOT_ANSWER_ITSELF,
-)
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.certificates import PORT, HandshakesByHost, collect_handshakes
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
-from clusterspec.steps.vocabulary.websites import (
-    MakeWebsites,
-    ScratchWebsite,
-    Websites,
-    identify_responder,
-    is_same_response,
-    request_at,
-)
-from clusterspec.steps.wiring import Wait
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("networking/vps_proxy.feature")
 

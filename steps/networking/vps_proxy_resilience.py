@@ -4,34 +4,28 @@ from collections.abc import Mapping
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Node, Planned
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.vantage import Vantage
-from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.networking.rules import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.rules.networking import (
     INGRESS_PODS_NOT_SPREAD,
     TAILNET_BYPASSED,
     WEBSITES_NOT_RECOVERED,
 )
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
-from clusterspec.steps.vocabulary.ingress import controller_pods, ingress_service, is_spread_as_planned
-from clusterspec.steps.vocabulary.load_balancers import await_announcing_node
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.power import switch_power
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import ADDRESS_NOT_ANNOUNCED, UNEXPECTED_ANSWER
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.vocabulary.websites import (
-    UP,
-    DowntimeMonitor,
-    ResponseClassifier,
-    Websites,
-    are_all_up,
-)
-from clusterspec.steps.wiring import KillPod, Power, Wait
+from clusterspec.journeys.rules.shared import ADDRESS_NOT_ANNOUNCED, UNEXPECTED_ANSWER
+from clusterspec.journeys.shared.fault_injection import ActiveFaults
+from clusterspec.journeys.shared.ingress import controller_pods, ingress_service, is_spread_as_planned
+from clusterspec.journeys.shared.load_balancers import await_announcing_node
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.shared.power import switch_power
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.websites import UP, DowntimeMonitor, ResponseClassifier, Websites, are_all_up
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import KillPod, Power, Wait
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.vantage import Vantage
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.target.inventory import Acme, Node, Planned
 
 scenarios("networking/vps_proxy_resilience.feature")
 

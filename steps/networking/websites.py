@@ -2,9 +2,9 @@
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.steps.vocabulary.record import no_findings
-from clusterspec.steps.vocabulary.websites import CheckHosts
-from clusterspec.websites import promises
+from clusterspec.check.websites import promises
+from clusterspec.journeys.shared.record import no_findings
+from clusterspec.journeys.shared.websites import CheckHosts
 
 scenarios("networking/websites.feature")
 

@@ -11,10 +11,21 @@ from pathlib import Path
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Inventory, Planned
-from clusterspec.kube.ports import API_PORT, KUBELET_PORT
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.kube.ports import API_PORT, KUBELET_PORT
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.nodes import (
+    ACCESS_DIFFERS,
+    API_NOT_READY,
+    BOOTSTRAP_TOKEN_PERMANENT,
+    ETCD_STATE_DIFFERS,
+    LEASE_NOT_RENEWED,
+)
+from clusterspec.journeys.shared import etcd
+from clusterspec.journeys.shared.record import Recorder, RequireSome
+from clusterspec.journeys.subjects import CLUSTER, blaming_last_poll, first_mismatch_ref, first_name_ref
+from clusterspec.journeys.wiring import Target, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import access, leadership
 from clusterspec.probes.cluster.access import Allowed, Denied, Identity
@@ -25,23 +36,7 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.nodes.rules import (
-    ACCESS_DIFFERS,
-    API_NOT_READY,
-    BOOTSTRAP_TOKEN_PERMANENT,
-    ETCD_STATE_DIFFERS,
-    LEASE_NOT_RENEWED,
-)
-from clusterspec.steps.vocabulary import etcd
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome
-from clusterspec.steps.vocabulary.subjects import (
-    CLUSTER,
-    blaming_last_poll,
-    first_mismatch_ref,
-    first_name_ref,
-)
-from clusterspec.steps.wiring import Target, Wait
+from clusterspec.target.inventory import Inventory, Planned
 
 scenarios("nodes/control_plane.feature")
 

@@ -4,17 +4,17 @@ from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.nodes import ACCESS_DIFFERS, ETCD_STATE_DIFFERS
+from clusterspec.journeys.shared import etcd
+from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes.cluster.etcd import Member, Status, etcd_client_url
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.nodes.rules import ACCESS_DIFFERS, ETCD_STATE_DIFFERS
-from clusterspec.steps.vocabulary import etcd
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.target.inventory import Planned
 
 scenarios("nodes/etcd.feature")
 

@@ -9,9 +9,16 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Node, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.nodes import API_NOT_READY, ETCD_STATE_DIFFERS, WRITE_WITHOUT_QUORUM
+from clusterspec.journeys.rules.shared import NODE_STATE_DIFFERS
+from clusterspec.journeys.shared import etcd, platform
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.shared.nodes import present_nodes
+from clusterspec.journeys.shared.power import Outages
+from clusterspec.journeys.subjects import blaming_last_poll, first_mismatch_ref
+from clusterspec.journeys.wiring import Scratch, Target, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.etcd import Status
 from clusterspec.probes.kubernetes import Api, WriteRefused, Written
@@ -19,14 +26,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.nodes.rules import API_NOT_READY, ETCD_STATE_DIFFERS, WRITE_WITHOUT_QUORUM
-from clusterspec.steps.vocabulary import etcd, platform
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.nodes import present_nodes
-from clusterspec.steps.vocabulary.power import Outages
-from clusterspec.steps.vocabulary.rules import NODE_STATE_DIFFERS
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_mismatch_ref
-from clusterspec.steps.wiring import Scratch, Target, Wait
+from clusterspec.target.inventory import Node, Planned
 
 scenarios("nodes/high_availability.feature")
 

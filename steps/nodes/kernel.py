@@ -4,26 +4,26 @@ from collections.abc import Iterator, Mapping
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.nodes import (
+    CLOCK_DIFFERS,
+    NODE_ADDRESS_DIFFERS,
+    NODE_SERVICE_DOWN,
+    SYSCTLS_DIFFER,
+)
+from clusterspec.journeys.rules.shared import NONE_EXISTS, TEST_POD_NOT_READY
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.subjects import blaming_last_poll, first_mismatch_ref, first_name_ref
+from clusterspec.journeys.wiring import GetPodVantage, ListNodeServices, OnNode, Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.nodes import node
 from clusterspec.probes.nodes.node import ClockOffset, Interface
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.steps.nodes.rules import (
-    CLOCK_DIFFERS,
-    NODE_ADDRESS_DIFFERS,
-    NODE_SERVICE_DOWN,
-    SYSCTLS_DIFFER,
-)
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS, TEST_POD_NOT_READY
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll, first_mismatch_ref, first_name_ref
-from clusterspec.steps.wiring import GetPodVantage, ListNodeServices, OnNode, Scratch, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("nodes/kernel.feature")
 

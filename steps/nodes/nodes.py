@@ -8,22 +8,14 @@ from pathlib import Path
 import pytest
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.health import Snapshot
-from clusterspec.health.nodes.optional_nodes import is_optional_node
-from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
-from clusterspec.inventory import Acme, Planned
-from clusterspec.inventory.planned import to_plain_inventory
-from clusterspec.probes import kubernetes
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.nameservers import resolvers
-from clusterspec.probes.network.pod_ranges import read_pod_cidrs
-from clusterspec.probes.nodes import node, skew, talos
-from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.nodes.rules import (
+from clusterspec.check.health import Snapshot
+from clusterspec.check.health.nodes.optional_nodes import is_optional_node
+from clusterspec.check.health.operators.status_conditions import NODE_UNHEALTHY
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.nodes import (
     KUBERNETES_VERSION_DIFFERS,
     NODE_ADDRESS_DIFFERS,
     NODE_RESOLVER_UNFIT,
@@ -32,17 +24,11 @@ from clusterspec.steps.nodes.rules import (
     POD_RANGE_DIFFERS,
     compare_nodes_with_inventory,
 )
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.nodes import present_nodes
-from clusterspec.steps.vocabulary.pods import EchoPods
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, nothing_found, require_any
-from clusterspec.steps.vocabulary.subjects import (
-    CLUSTER,
-    blaming_last_poll,
-    first_mismatch_ref,
-    first_name_ref,
-)
-from clusterspec.steps.wiring import (
+from clusterspec.journeys.shared.nodes import present_nodes
+from clusterspec.journeys.shared.pods import EchoPods
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, nothing_found, require_any
+from clusterspec.journeys.subjects import CLUSTER, blaming_last_poll, first_mismatch_ref, first_name_ref
+from clusterspec.journeys.wiring import (
     GetHealthSnapshot,
     GetNodeVantage,
     GetPodVantage,
@@ -50,6 +36,15 @@ from clusterspec.steps.wiring import (
     RunHealthCheck,
     Wait,
 )
+from clusterspec.probes import kubernetes
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.nameservers import resolvers
+from clusterspec.probes.network.pod_ranges import read_pod_cidrs
+from clusterspec.probes.nodes import node, skew, talos
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import Vantage
+from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("nodes/nodes.feature")
 

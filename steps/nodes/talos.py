@@ -9,11 +9,20 @@ from typing import cast
 import pytest
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.health.operators.status_conditions import NODE_UNHEALTHY
-from clusterspec.inventory import Node, Planned
-from clusterspec.inventory.talos import Talos
+from clusterspec.check.health.operators.status_conditions import NODE_UNHEALTHY
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.nodes import (
+    API_OPEN,
+    EXTENSION_MISSING,
+    EXTENSION_UNPLANNED,
+    NO_NEW_BOOT,
+    NODE_ADDRESS_CHANGED,
+    OTHER_VERSION,
+    UNMET_CONDITION,
+)
+from clusterspec.journeys.shared.record import Recorder, no_findings, nothing_found
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import stale_status
 from clusterspec.probes.kubernetes import Api
@@ -23,17 +32,8 @@ from clusterspec.probes.nodes.talos_health import API_UNREACHABLE, DIAGNOSTIC, N
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.nodes.rules import (
-    API_OPEN,
-    EXTENSION_MISSING,
-    EXTENSION_UNPLANNED,
-    NO_NEW_BOOT,
-    NODE_ADDRESS_CHANGED,
-    OTHER_VERSION,
-    UNMET_CONDITION,
-)
-from clusterspec.steps.vocabulary.record import Recorder, no_findings, nothing_found
-from clusterspec.steps.wiring import Wait
+from clusterspec.target.inventory import Node, Planned
+from clusterspec.target.inventory.talos import Talos
 
 scenarios("nodes/talos.feature")
 

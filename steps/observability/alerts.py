@@ -5,10 +5,18 @@ import time
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.inventory.observability import WATCHDOG
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.shared import TEST_POD_NOT_READY
+from clusterspec.journeys.shared.monitoring import (
+    CONFIG_CHECK_TIMEOUTS,
+    AwaitNoFindings,
+    Monitoring,
+    RequirePrerequisite,
+)
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.subjects import first_name_ref
+from clusterspec.journeys.wiring import Scratch, StopAsUnsupported, Wait
 from clusterspec.probes import deadlines, kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import alertmanager, dispatch, flows, notifications, rules
@@ -16,16 +24,8 @@ from clusterspec.probes.observability.deliveries import Followed, inbox
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.monitoring import (
-    CONFIG_CHECK_TIMEOUTS,
-    AwaitNoFindings,
-    Monitoring,
-    RequirePrerequisite,
-)
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.vocabulary.subjects import first_name_ref
-from clusterspec.steps.wiring import Scratch, StopAsUnsupported, Wait
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.observability import WATCHDOG
 
 scenarios("observability/alerts.feature")
 

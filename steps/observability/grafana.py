@@ -4,15 +4,15 @@ import time
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.inventory import Planned
-from clusterspec.inventory.observability import NODE_DASHBOARDS
-from clusterspec.probes.observability import grafana
-from clusterspec.steps.vocabulary.monitoring import (
+from clusterspec.journeys.shared.monitoring import (
     CONFIG_CHECK_TIMEOUTS,
     AwaitNoFindings,
     Monitoring,
     RequirePrerequisite,
 )
+from clusterspec.probes.observability import grafana
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.observability import NODE_DASHBOARDS
 
 scenarios("observability/grafana.feature")
 

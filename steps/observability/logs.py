@@ -10,26 +10,26 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.inventory.needs import explain_first_unmet
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.shared import TEST_POD_NOT_READY
+from clusterspec.journeys.shared.monitoring import (
+    CONFIG_CHECK_TIMEOUTS,
+    AwaitNoFindings,
+    Monitoring,
+    RequirePrerequisite,
+)
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import Scratch, StopAsUnsupported
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import collection, flows, logs, retention, shipping
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import format_duration
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
-from clusterspec.steps.vocabulary.monitoring import (
-    CONFIG_CHECK_TIMEOUTS,
-    AwaitNoFindings,
-    Monitoring,
-    RequirePrerequisite,
-)
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.wiring import Scratch, StopAsUnsupported
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.needs import explain_first_unmet
 
 scenarios("observability/logs.feature")
 

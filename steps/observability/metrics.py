@@ -7,20 +7,20 @@ from collections.abc import Iterator
 import pytest
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.finding import Finding
-from clusterspec.inventory import Planned
-from clusterspec.inventory.observability import NODE_JOBS
-from clusterspec.probes.kubernetes import Api
-from clusterspec.probes.observability import flows, prometheus, retention, rules, series, shipping
-from clusterspec.probes.observability.history import HistoryCache
-from clusterspec.probes.observability.servers import Failed, format_duration
-from clusterspec.steps.vocabulary.monitoring import (
+from clusterspec.core.findings.finding import Finding
+from clusterspec.journeys.shared.monitoring import (
     CONFIG_CHECK_TIMEOUTS,
     AwaitNoFindings,
     Monitoring,
     RequirePrerequisite,
 )
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.probes.kubernetes import Api
+from clusterspec.probes.observability import flows, prometheus, retention, rules, series, shipping
+from clusterspec.probes.observability.history import HistoryCache
+from clusterspec.probes.observability.servers import Failed, format_duration
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.observability import NODE_JOBS
 
 scenarios("observability/metrics.feature")
 

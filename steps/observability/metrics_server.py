@@ -2,16 +2,16 @@
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.observability import USAGE_NOT_REPORTED
+from clusterspec.journeys.shared.pods import EchoPods
+from clusterspec.journeys.wiring import Target, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import usage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.observability.rules import USAGE_NOT_REPORTED
-from clusterspec.steps.vocabulary.pods import EchoPods
-from clusterspec.steps.wiring import Target, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("observability/metrics_server.feature")
 

@@ -8,13 +8,13 @@ from urllib.parse import urlsplit
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.finding import Finding
-from clusterspec.health.ingress import hosts as published
+from clusterspec.check.health.ingress import hosts as published
+from clusterspec.core.findings.finding import Finding
+from clusterspec.journeys.shared.monitoring import CONFIG_CHECK_TIMEOUTS, AwaitNoFindings, Monitoring
+from clusterspec.journeys.wiring import Target
 from clusterspec.probes.observability import strangers
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.web import routes
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, AwaitNoFindings, Monitoring
-from clusterspec.steps.wiring import Target
 
 scenarios("observability/strangers.feature")
 

@@ -4,16 +4,16 @@ from collections.abc import Iterator
 
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.shared.monitoring import CONFIG_CHECK_TIMEOUTS, AwaitNoFindings, Monitoring
+from clusterspec.journeys.wiring import GetNodeVantage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import traces
 from clusterspec.probes.observability.servers import Backend
 from clusterspec.probes.observability.traces import Trace
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.monitoring import CONFIG_CHECK_TIMEOUTS, AwaitNoFindings, Monitoring
-from clusterspec.steps.wiring import GetNodeVantage
+from clusterspec.target.inventory import Planned
 
 scenarios("observability/traces.feature")
 

@@ -7,22 +7,19 @@ from typing import Protocol
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import DATA_NOT_STORED, OPEN_TO_STRANGERS
+from clusterspec.journeys.rules.shared import LOGIN_NOT_COMPLETED
+from clusterspec.journeys.shared.people import SsoUsers
+from clusterspec.journeys.shared.products import host_of
+from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.signin import Callback, Denied
 from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.planned.rules import (
-    DATA_NOT_STORED,
-    OPEN_TO_STRANGERS,
-)
-from clusterspec.steps.vocabulary.people import SsoUsers
-from clusterspec.steps.vocabulary.products import host_of
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
+from clusterspec.target.inventory import Planned
 
 scenarios("planned/activitywatch.feature")
 

@@ -7,19 +7,16 @@ from typing import Protocol
 import pytest
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.planned import DATA_NOT_STORED, OPEN_TO_STRANGERS
+from clusterspec.journeys.shared.products import host_of
+from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.planned.rules import (
-    DATA_NOT_STORED,
-    OPEN_TO_STRANGERS,
-)
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.products import host_of
-from clusterspec.steps.vocabulary.record import Recorder
+from clusterspec.target.inventory import Planned
 
 scenarios("planned/bazel_cache.feature")
 

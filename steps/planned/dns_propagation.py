@@ -10,22 +10,22 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.text import format_duration
+from clusterspec.journeys.rules.planned import NOT_YET_BUILT
+from clusterspec.journeys.rules.shared import UNEXPECTED_DNS_ANSWER
+from clusterspec.journeys.shared.names import TimeoutsByName, has_only_address
+from clusterspec.journeys.shared.record import Recorder, nothing_found
+from clusterspec.journeys.wiring import Scratch, Wait
 from clusterspec.probes.nameservers import dns, serials
 from clusterspec.probes.nameservers.powerdns import API_PORT
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.names import TimeoutsByName, has_only_address
-from clusterspec.steps.vocabulary.record import Recorder, nothing_found
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_DNS_ANSWER
-from clusterspec.steps.wiring import Scratch, Wait
-from clusterspec.text import format_duration
+from clusterspec.target.inventory import Planned
 
 scenarios("planned/dns_propagation.feature")
 

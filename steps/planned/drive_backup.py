@@ -5,14 +5,11 @@ from typing import Protocol
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.steps.planned.rules import (
-    DATA_NOT_STORED,
-    FILE_LOST,
-)
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.wiring import Wait
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import DATA_NOT_STORED, FILE_LOST
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.wiring import Wait
 
 scenarios("planned/drive_backup.feature")
 

@@ -11,18 +11,18 @@ from pathlib import Path
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import LeftOut, Planned
-from clusterspec.inventory.planned import to_plain_inventory
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import NOT_SANDBOXED, VOLUME_ORPHANED
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import GetPodVantage, Scratch, Wait
 from clusterspec.probes import kubernetes, planned
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.nodes import runtimes
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.planned.rules import NOT_SANDBOXED, VOLUME_ORPHANED
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
+from clusterspec.target.inventory import LeftOut, Planned
+from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("planned/machines.feature")
 

@@ -5,9 +5,13 @@ from http import HTTPStatus
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import NOT_YET_BUILT
+from clusterspec.journeys.rules.shared import UNEXPECTED_ANSWER
+from clusterspec.journeys.shared.certificates import PORT
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.websites import request_https
 from clusterspec.probes.network import listening
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.pki import tls
@@ -15,11 +19,7 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
-from clusterspec.steps.vocabulary.websites import request_https
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("planned/one_port.feature")
 

@@ -5,26 +5,26 @@ from http import HTTPStatus
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import IMAGE_NOT_CACHED, NOT_YET_BUILT
+from clusterspec.journeys.rules.shared import IMAGE_NOT_PULLED, UNEXPECTED_ANSWER
+from clusterspec.journeys.shared import node_addresses
+from clusterspec.journeys.shared.certificates import PORT
+from clusterspec.journeys.shared.fault_injection import ActiveFaults
+from clusterspec.journeys.shared.images import Image, RegistryCache
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.subjects import CLUSTER
+from clusterspec.journeys.wiring import GetNodeVantage, Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.network import tcp
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import MAX_BULK_BYTES, fail_if_stalled
+from clusterspec.probes.web.bodies import MAX_BULK_BYTES, fail_if_stalled
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import workload_images
-from clusterspec.steps.planned.rules import IMAGE_NOT_CACHED, NOT_YET_BUILT
-from clusterspec.steps.vocabulary import node_addresses
-from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
-from clusterspec.steps.vocabulary.images import Image, RegistryCache
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED, UNEXPECTED_ANSWER
-from clusterspec.steps.vocabulary.subjects import CLUSTER
-from clusterspec.steps.wiring import GetNodeVantage, Scratch, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("planned/pull_through_cache.feature")
 

@@ -11,21 +11,21 @@ from typing import cast
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned, services
+from clusterspec.bootstrap.repository import automation, hooks
+from clusterspec.bootstrap.repository.hooks import Commit, ScratchCheckout
+from clusterspec.bootstrap.repository.operator import TFLINT_CONFIG, CheckoutTools
+from clusterspec.bootstrap.repository.read import read
+from clusterspec.bootstrap.repository.reading.flux import FluxKustomization
+from clusterspec.bootstrap.repository.repository import Repository
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.text import join_with_and
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.planned import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
+from clusterspec.journeys.shared.record import Recorder, require_any
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.repository import automation, hooks
-from clusterspec.repository.hooks import Commit, ScratchCheckout
-from clusterspec.repository.operator import TFLINT_CONFIG, CheckoutTools
-from clusterspec.repository.read import read
-from clusterspec.repository.reading.flux import FluxKustomization
-from clusterspec.repository.repository import Repository
-from clusterspec.steps.planned.rules import KEY_MADE_AGAIN, LINT_ISSUE, LINT_RULE_OFF, TWO_OWNERS_ACCEPTED
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.text import join_with_and
+from clusterspec.target.inventory import Planned, services
 
 scenarios("planned/repository.feature")
 

@@ -13,28 +13,28 @@ from typing import cast
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.inventory.rotation import Rotation
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.text import join_with_and
+from clusterspec.journeys.rules.planned import NOT_FROM_VAULT, NOT_YET_BUILT, PASSWORD_NOT_ROTATED
+from clusterspec.journeys.rules.shared import SERVICE_NOT_ANSWERING
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.shared.vault import ChangePassword, Password, PasswordChange
+from clusterspec.journeys.subjects import first_object_ref
+from clusterspec.journeys.wiring import GetNodeVantage, GetPodVantage, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery import databases
 from clusterspec.probes.secret_stores import external_secrets
-from clusterspec.probes.secret_stores._origins import find_unmanaged_secrets
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret
+from clusterspec.probes.secret_stores.origins import find_unmanaged_secrets
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.planned.rules import NOT_FROM_VAULT, NOT_YET_BUILT, PASSWORD_NOT_ROTATED
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.rules import SERVICE_NOT_ANSWERING
-from clusterspec.steps.vocabulary.subjects import first_object_ref
-from clusterspec.steps.vocabulary.vault import ChangePassword, Password, PasswordChange
-from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Wait
-from clusterspec.text import join_with_and
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.rotation import Rotation
 
 scenarios("planned/rotation.feature")
 

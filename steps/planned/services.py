@@ -2,9 +2,12 @@
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import APPLICATION_UNHEALTHY
+from clusterspec.journeys.rules.shared import LOGIN_NOT_STARTED
+from clusterspec.journeys.shared.products import host_of
+from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes import planned
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import NetworkFailure
@@ -13,12 +16,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import pages
 from clusterspec.probes.web.pages import Page
 from clusterspec.probes.workloads.products import Running
-from clusterspec.steps.planned.rules import (
-    APPLICATION_UNHEALTHY,
-)
-from clusterspec.steps.vocabulary.products import host_of
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_STARTED
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("planned/services.feature")
 

@@ -5,18 +5,18 @@ from collections.abc import Mapping
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.inventory.planned import to_plain_inventory
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import NOT_YET_BUILT, WRITES_NOT_SHARED
+from clusterspec.journeys.rules.shared import NONE_EXISTS
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import GetPodVantage, Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.probes.kubernetes import Api, Pod
-from clusterspec.steps.planned.rules import NOT_YET_BUILT, WRITES_NOT_SHARED
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("planned/shared_volumes.feature")
 

@@ -6,14 +6,11 @@ from typing import Protocol
 
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import DATA_NOT_STORED, FILE_LOST
+from clusterspec.journeys.wiring import KillPod, Wait
 from clusterspec.probes.workloads.products import Running
-from clusterspec.steps.planned.rules import (
-    DATA_NOT_STORED,
-    FILE_LOST,
-)
-from clusterspec.steps.wiring import KillPod, Wait
 
 scenarios("planned/syncthing.feature")
 

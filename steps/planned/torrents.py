@@ -10,20 +10,17 @@ from typing import Protocol
 import pytest
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import DATA_NOT_STORED, TUNNEL_BYPASSED
+from clusterspec.journeys.rules.shared import UNEXPECTED_ANSWER
+from clusterspec.journeys.shared.products import host_of
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import GetNodeVantage, GetPodVantage, Wait
 from clusterspec.probes.network.egress import Egress, probe_egress
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.workloads.products import Running
-from clusterspec.steps.planned.rules import (
-    DATA_NOT_STORED,
-    TUNNEL_BYPASSED,
-)
-from clusterspec.steps.vocabulary.products import host_of
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
-from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("planned/torrents.feature")
 

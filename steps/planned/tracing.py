@@ -4,18 +4,18 @@ from http import HTTPStatus
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.planned import NOT_YET_BUILT
+from clusterspec.journeys.rules.shared import NONE_EXISTS
+from clusterspec.journeys.shared.pods import StartEchoPods
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import GetPodVantage
 from clusterspec.probes import kubernetes, planned
 from clusterspec.probes.kubernetes import Api, Service
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.pods import StartEchoPods
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import GetPodVantage
+from clusterspec.target.inventory import Planned
 
 scenarios("planned/tracing.feature")
 

@@ -11,21 +11,21 @@ from dataclasses import dataclass, replace
 import yaml
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.shared import UNEXPECTED_ANSWER, UNEXPECTED_CERTIFICATE
+from clusterspec.journeys.shared.certificates import PORT
+from clusterspec.journeys.shared.flux import ScratchFlux
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.shared.pods import StartEchoPods
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.shared.websites import request_https
+from clusterspec.journeys.wiring import EditFile, GitBranch, ReadFolder, Scratch, Wait
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.vocabulary.certificates import PORT
-from clusterspec.steps.vocabulary.flux import ScratchFlux
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.pods import StartEchoPods
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER, UNEXPECTED_CERTIFICATE
-from clusterspec.steps.vocabulary.websites import request_https
-from clusterspec.steps.wiring import EditFile, GitBranch, ReadFolder, Scratch, Wait
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("planned/websites.feature")
 

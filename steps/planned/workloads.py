@@ -2,14 +2,14 @@
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.text import join_with_and
+from clusterspec.journeys.rules.planned import NOT_YET_BUILT
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.subjects import first_object_ref
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import products
 from clusterspec.probes.workloads.products import Running
-from clusterspec.steps.planned.rules import NOT_YET_BUILT
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.subjects import first_object_ref
-from clusterspec.text import join_with_and
 
 scenarios("planned/workloads.feature")
 

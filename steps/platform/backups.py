@@ -9,19 +9,19 @@ from typing import NamedTuple
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import LeftOut, Planned
-from clusterspec.inventory.services import ASSUMED_BACKUPS
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.text import format_age
+from clusterspec.journeys.rules.platform import SNAPSHOT_JOB_OVERDUE, SNAPSHOT_OUTDATED
+from clusterspec.journeys.rules.shared import NONE_EXISTS
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.wiring import GetNodeVantage, StopAsUnsupported
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob, Snapshot
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.steps.platform.rules import SNAPSHOT_JOB_OVERDUE, SNAPSHOT_OUTDATED
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.wiring import GetNodeVantage, StopAsUnsupported
-from clusterspec.text import format_age
+from clusterspec.target.inventory import LeftOut, Planned
+from clusterspec.target.inventory.services import ASSUMED_BACKUPS
 
 scenarios("platform/backups.feature")
 

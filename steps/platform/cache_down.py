@@ -2,12 +2,12 @@
 
 from pytest_bdd import scenarios, then, when
 
-from clusterspec.findings.blame import blaming
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.rules.platform import CACHE_STATE_DIFFERS
+from clusterspec.journeys.shared.fault_injection import ActiveFaults
+from clusterspec.journeys.shared.images import Image, RegistryCache
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS
-from clusterspec.steps.vocabulary.fault_injection import ActiveFaults
-from clusterspec.steps.vocabulary.images import Image, RegistryCache
-from clusterspec.steps.wiring import Wait
 
 scenarios("platform/cache_down.feature")
 

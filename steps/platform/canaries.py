@@ -5,11 +5,11 @@ from typing import Protocol
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.steps.canaries import CANARY_CHECK_FAILED
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.vocabulary.library.canaries import CANARY_CHECK_FAILED
-from clusterspec.steps.wiring import Wait
 
 scenarios("platform/canaries.feature")
 

@@ -9,21 +9,21 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.applications.matrix import api
-from clusterspec.applications.matrix.rooms import Client, Room
-from clusterspec.applications.session import Login, Session
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.platform import CONTENT_DIFFERS
+from clusterspec.journeys.rules.shared import LOGIN_NOT_COMPLETED
+from clusterspec.journeys.shared.people import SsoUser, SsoUsers
+from clusterspec.journeys.shared.rate_limits import retry_rate_limited
+from clusterspec.journeys.shared.record import Recorder, no_findings
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignIn, SsoApplication
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes.oidc.relying_party import Refusal
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.steps.platform.rules import CONTENT_DIFFERS
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import SsoUser, SsoUsers
-from clusterspec.steps.vocabulary.rate_limits import retry_rate_limited
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
-from clusterspec.steps.wiring import Wait
+from clusterspec.probes.products.matrix import api
+from clusterspec.probes.products.matrix.rooms import Client, Room
+from clusterspec.probes.products.session import Login, Session
 
 scenarios("platform/chat.feature")
 

@@ -10,9 +10,18 @@ from functools import partial
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.platform import NOT_STARTED_AFTER_POWER_CUT
+from clusterspec.journeys.shared.flux import INTERVAL, ScratchFlux, build_reconcile_timeouts, filter_by_name
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.shared.people import SsoUser
+from clusterspec.journeys.shared.power import Outages, switch_power
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SsoApplication
+from clusterspec.journeys.shared.services import NamespacesOf
+from clusterspec.journeys.subjects import CLUSTER, blaming_last_poll, first_name_ref
+from clusterspec.journeys.wiring import GetNodeVantage, Router, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import stale_status
 from clusterspec.probes.cluster.kubeapi import TEST_OBJECTS_SELECTOR
@@ -23,16 +32,7 @@ from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.platform.rules import NOT_STARTED_AFTER_POWER_CUT
-from clusterspec.steps.vocabulary.flux import INTERVAL, ScratchFlux, build_reconcile_timeouts, filter_by_name
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.people import SsoUser
-from clusterspec.steps.vocabulary.power import Outages, switch_power
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SsoApplication
-from clusterspec.steps.vocabulary.services import NamespacesOf
-from clusterspec.steps.vocabulary.subjects import CLUSTER, blaming_last_poll, first_name_ref
-from clusterspec.steps.wiring import GetNodeVantage, Router, Wait
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("platform/cold_start.feature")
 

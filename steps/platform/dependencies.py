@@ -2,17 +2,17 @@
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.platform import DEPENDENCY_CYCLE, VAULT_DEPENDENCY_MISSING
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.shared.services import NamespacesOf
+from clusterspec.journeys.subjects import CLUSTER, first_name_ref
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
-from clusterspec.steps.platform.rules import DEPENDENCY_CYCLE, VAULT_DEPENDENCY_MISSING
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.services import NamespacesOf
-from clusterspec.steps.vocabulary.subjects import CLUSTER, first_name_ref
+from clusterspec.target.inventory import Planned
 
 scenarios("platform/dependencies.feature")
 

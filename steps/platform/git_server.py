@@ -5,15 +5,15 @@ from typing import Protocol
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.platform import CONTENT_DIFFERS
+from clusterspec.journeys.rules.shared import LOGIN_NOT_COMPLETED
+from clusterspec.journeys.shared.people import SsoUsers
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignIn
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import LoginSession, host_of
-from clusterspec.steps.platform.rules import CONTENT_DIFFERS
-from clusterspec.steps.vocabulary.people import SsoUsers
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
 
 scenarios("platform/git_server.feature")
 

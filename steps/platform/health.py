@@ -2,8 +2,8 @@
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.steps.vocabulary.record import no_findings
-from clusterspec.steps.wiring import RunHealthCheck
+from clusterspec.journeys.shared.record import no_findings
+from clusterspec.journeys.wiring import RunHealthCheck
 
 scenarios("platform/health.feature")
 

@@ -4,16 +4,16 @@ from collections.abc import Callable
 
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import get_list, get_mapping
+from clusterspec.journeys.rules.shared import IMAGE_NOT_PULLED
+from clusterspec.journeys.shared.images import PULL_POD_NAME
+from clusterspec.journeys.shared.record import Recorder, nothing_found
+from clusterspec.journeys.wiring import Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.vocabulary.images import PULL_POD_NAME
-from clusterspec.steps.vocabulary.record import Recorder, nothing_found
-from clusterspec.steps.vocabulary.rules import IMAGE_NOT_PULLED
-from clusterspec.steps.wiring import Scratch, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("platform/image_push.feature")
 

@@ -7,17 +7,17 @@ from collections.abc import Mapping
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.platform import CACHE_STATE_DIFFERS, MIRRORS_DIFFER
+from clusterspec.journeys.shared.images import Image, RegistryCache
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.subjects import first_name_ref
+from clusterspec.journeys.wiring import GetNodeVantage, Wait
 from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.steps.platform.rules import CACHE_STATE_DIFFERS, MIRRORS_DIFFER
-from clusterspec.steps.vocabulary.images import Image, RegistryCache
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.subjects import first_name_ref
-from clusterspec.steps.wiring import GetNodeVantage, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("platform/pull_through_cache.feature")
 

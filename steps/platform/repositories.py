@@ -6,17 +6,17 @@ from typing import Protocol
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.applications.gitea.repositories import HostedRepository
-from clusterspec.applications.session import Session
-from clusterspec.findings.blame import blaming
+from clusterspec.core.findings.blame import blaming
+from clusterspec.journeys.rules.shared import LOGIN_NOT_COMPLETED
+from clusterspec.journeys.shared.people import SsoUsers
+from clusterspec.journeys.shared.record import Recorder, no_findings, nothing_found
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignIn, SsoApplication
+from clusterspec.journeys.wiring import Wait
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.tokens import Revealed
 from clusterspec.probes.oidc.walk import LoginSession
-from clusterspec.steps.vocabulary.people import SsoUsers
-from clusterspec.steps.vocabulary.record import Recorder, no_findings, nothing_found
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
-from clusterspec.steps.vocabulary.rules import LOGIN_NOT_COMPLETED
-from clusterspec.steps.wiring import Wait
+from clusterspec.probes.products.gitea.repositories import HostedRepository
+from clusterspec.probes.products.session import Session
 
 scenarios("platform/repositories.feature")
 

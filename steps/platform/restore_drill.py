@@ -8,8 +8,15 @@ from dataclasses import dataclass
 
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.platform import SECRET_NOT_WRITTEN, SNAPSHOT_NOT_RESTORED, SNAPSHOT_NOT_TAKEN
+from clusterspec.journeys.rules.shared import TEST_POD_NOT_READY
+from clusterspec.journeys.shared.drills import EtcdRestoreTest, VaultRestoreTest
+from clusterspec.journeys.shared.etcd import ETCD
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.vault import VAULT, ScratchKv
+from clusterspec.journeys.wiring import Scratch, Wait
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import Job, Snapshot
@@ -18,13 +25,6 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.platform.rules import SECRET_NOT_WRITTEN, SNAPSHOT_NOT_RESTORED, SNAPSHOT_NOT_TAKEN
-from clusterspec.steps.vocabulary.drills import EtcdRestoreTest, VaultRestoreTest
-from clusterspec.steps.vocabulary.etcd import ETCD
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv
-from clusterspec.steps.wiring import Scratch, Wait
 
 scenarios("platform/restore_drill.feature")
 

@@ -4,14 +4,14 @@ from http import HTTPStatus
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.shared import UNEXPECTED_ANSWER
+from clusterspec.journeys.shared.record import Recorder, no_findings
 from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import firecrawl, http
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.rules import UNEXPECTED_ANSWER
+from clusterspec.target.inventory import Planned
 
 scenarios("platform/scraping.feature")
 

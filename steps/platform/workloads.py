@@ -5,15 +5,15 @@ A workload's "next pod" is the pod that its controller would create from the cur
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.health.scenarios import facts
-from clusterspec.health.workloads.stalled_rollouts import rollouts_of
+from clusterspec.check.health.scenarios import facts
+from clusterspec.check.health.workloads.stalled_rollouts import rollouts_of
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, nothing_found
+from clusterspec.journeys.wiring import GetHealthSnapshot, RunHealthCheck, Wait
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.recovery import admission
 from clusterspec.probes.workloads import rollouts
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, nothing_found
-from clusterspec.steps.wiring import GetHealthSnapshot, RunHealthCheck, Wait
 
 scenarios("platform/workloads.feature")
 

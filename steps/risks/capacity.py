@@ -11,25 +11,31 @@ from itertools import chain
 import pytest
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.finding import Finding
-from clusterspec.health import Snapshot
-from clusterspec.health.capacity import nearly_full
-from clusterspec.health.operators.descriptions import is_transient
-from clusterspec.inventory import Planned
-from clusterspec.inventory.expectations import expectations_of
-from clusterspec.inventory.planned import to_plain_inventory
-from clusterspec.kube.objects import Objects
+from clusterspec.check.health import Snapshot
+from clusterspec.check.health.capacity import nearly_full
+from clusterspec.check.health.operators.descriptions import is_transient
+from clusterspec.check.health.settings.inventory_keys import expectations_of
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.kube.objects import Objects
+from clusterspec.journeys.shared import etcd
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings
+from clusterspec.journeys.shared.risks import AdminApis, ScenarioStateStore
+from clusterspec.journeys.wiring import (
+    Attach,
+    GetHealthSnapshot,
+    GetNodeVantage,
+    OfflineNodes,
+    RunHealthCheck,
+)
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import Expiry, Level
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary import etcd
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
-from clusterspec.steps.vocabulary.risks import AdminApis, ScenarioStateStore
-from clusterspec.steps.wiring import Attach, GetHealthSnapshot, GetNodeVantage, OfflineNodes, RunHealthCheck
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("risks/capacity.feature")
 CheckCapacity = Callable[[Iterable[Level]], list[Finding]]

@@ -6,21 +6,21 @@ from itertools import chain
 import pytest
 from pytest_bdd import scenarios, then
 
-from clusterspec.inventory import Planned
-from clusterspec.probes.capacity import levels
-from clusterspec.probes.capacity.levels import Level
-from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.together import map_concurrently
-from clusterspec.probes.volumes import mounts, pools
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
-from clusterspec.steps.wiring import (
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings
+from clusterspec.journeys.wiring import (
     GetHealthSnapshot,
     GetNodeVantage,
     OfflineNodes,
     RunHealthCheck,
     StopAsUnsupported,
 )
+from clusterspec.probes.capacity import levels
+from clusterspec.probes.capacity.levels import Level
+from clusterspec.probes.cluster.kubeapi import Api
+from clusterspec.probes.together import map_concurrently
+from clusterspec.probes.volumes import mounts, pools
+from clusterspec.target.inventory import Planned
 
 scenarios("risks/data.feature")
 

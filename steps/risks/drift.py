@@ -4,10 +4,10 @@ from collections.abc import Callable
 
 from pytest_bdd import parsers, scenarios, then
 
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings
+from clusterspec.journeys.shared.risks import AdminApis
 from clusterspec.probes.settings.recorded import Settings, find_drift
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
-from clusterspec.steps.vocabulary.risks import AdminApis
 
 scenarios("risks/drift.feature")
 

@@ -5,19 +5,19 @@ from functools import partial
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, require_any
+from clusterspec.journeys.shared.risks import AdminApis
+from clusterspec.journeys.wiring import RunHealthCheck
 from clusterspec.probes.oidc.walk import host_of
+from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.strangers import providers, vault, visitor
 from clusterspec.probes.strangers.visitor import Visitor
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
-from clusterspec.steps.vocabulary.risks import AdminApis
-from clusterspec.steps.wiring import RunHealthCheck
+from clusterspec.target.inventory import Planned
 
 scenarios("risks/exposure.feature")
 

@@ -4,11 +4,11 @@ from collections.abc import Callable
 
 from pytest_bdd import scenarios, then
 
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings
+from clusterspec.journeys.shared.risks import AdminApis
 from clusterspec.probes.settings.holdings import TRACKED_OBJECTS_KEY, find_losses
 from clusterspec.probes.settings.recorded import Settings
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings
-from clusterspec.steps.vocabulary.risks import AdminApis
 
 scenarios("risks/losses.feature")
 

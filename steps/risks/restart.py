@@ -10,12 +10,22 @@ from pathlib import Path
 import pytest
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.inventory.needs import explain_first_unmet
-from clusterspec.jsonobjects import get_mapping
-from clusterspec.kube.fields import decode_data
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import get_mapping
+from clusterspec.core.kube.fields import decode_data
+from clusterspec.journeys.shared import vault
+from clusterspec.journeys.shared.accepted import DropAccepted
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, require_any
+from clusterspec.journeys.shared.risks import ScenarioStateStore
+from clusterspec.journeys.shared.vault import VaultServers
+from clusterspec.journeys.wiring import (
+    GetNodeVantage,
+    GetPodVantage,
+    RunHealthCheck,
+    StopAsUnsupported,
+    Target,
+)
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.nameservers import dns
@@ -24,12 +34,8 @@ from clusterspec.probes.recovery import changes, databases, images, renewal, uns
 from clusterspec.probes.recovery.templates import WORKLOAD_KINDS, Template, list_pod_templates
 from clusterspec.probes.secret_stores.vault_reader import open_reader
 from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.vocabulary import vault
-from clusterspec.steps.vocabulary.accepted import DropAccepted
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
-from clusterspec.steps.vocabulary.risks import ScenarioStateStore
-from clusterspec.steps.vocabulary.vault import VaultServers
-from clusterspec.steps.wiring import GetNodeVantage, GetPodVantage, RunHealthCheck, StopAsUnsupported, Target
+from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory.needs import explain_first_unmet
 
 scenarios("risks/restart.feature")
 Templates = tuple[Template, ...]

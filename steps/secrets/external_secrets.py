@@ -10,9 +10,23 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import given, parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.secrets import (
+    EXTERNAL_SECRET_NOT_SYNCED,
+    MISSING_PATH_NOT_REPORTED,
+    POD_OLDER_THAN_SECRET,
+    REFRESH_INTERVAL_WRONG,
+    SECRET_NOT_COMPARED,
+    SECRET_VALUE_EMPTY,
+)
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, require_any
+from clusterspec.journeys.shared.stores import VaultExternalSecrets
+from clusterspec.journeys.shared.vault import VaultServers
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import RunHealthCheck, Scratch, StopAsUnsupported, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
@@ -21,21 +35,7 @@ from clusterspec.probes.secret_stores import external_secrets, secrets, vault
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source
 from clusterspec.probes.secret_stores.secrets import SecretDigests, SecretUse
 from clusterspec.probes.secret_stores.vault import KvSecret, VaultClient
-from clusterspec.steps.secrets.rules import (
-    EXTERNAL_SECRET_NOT_SYNCED,
-    MISSING_PATH_NOT_REPORTED,
-    POD_OLDER_THAN_SECRET,
-    REFRESH_INTERVAL_WRONG,
-    SECRET_NOT_COMPARED,
-    SECRET_VALUE_EMPTY,
-)
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
-from clusterspec.steps.vocabulary.stores import VaultExternalSecrets
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.vocabulary.vault import VaultServers
-from clusterspec.steps.wiring import RunHealthCheck, Scratch, StopAsUnsupported, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("secrets/external_secrets.feature")
 

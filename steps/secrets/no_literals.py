@@ -2,15 +2,15 @@
 
 from pytest_bdd import scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.secrets import SECRET_IN_PLAIN_TEXT
+from clusterspec.journeys.shared.record import Recorder, RequireSome
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.secret_stores import literals
-from clusterspec.steps.secrets.rules import SECRET_IN_PLAIN_TEXT
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome
 
 scenarios("secrets/no_literals.feature")
 

@@ -2,17 +2,18 @@
 
 from pytest_bdd import given, scenarios, then
 
-from clusterspec.applications.session import Login, Session
-from clusterspec.applications.vault import api
-from clusterspec.findings.blame import blaming
-from clusterspec.jsonobjects import get_mapping
-from clusterspec.steps.secrets.rules import ADMINISTRATOR_CANNOT_READ, VAULT_LOGIN_FAILS, VAULT_WRITE_FAILS
-from clusterspec.steps.vocabulary import subjects, vault
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.people import SsoUser, SsoUsers
-from clusterspec.steps.vocabulary.record import Recorder, no_findings
-from clusterspec.steps.vocabulary.relying_parties import GetSsoApplication, SignIn, SsoApplication
-from clusterspec.steps.vocabulary.vault import ScratchKv
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.jsonobjects import get_mapping
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.secrets import ADMINISTRATOR_CANNOT_READ, VAULT_LOGIN_FAILS, VAULT_WRITE_FAILS
+from clusterspec.journeys.shared import vault
+from clusterspec.journeys.shared.people import SsoUser, SsoUsers
+from clusterspec.journeys.shared.record import Recorder, no_findings
+from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignIn, SsoApplication
+from clusterspec.journeys.shared.vault import ScratchKv
+from clusterspec.probes.products.session import Login, Session
+from clusterspec.probes.products.vault import api
 
 scenarios("secrets/readers.feature")
 

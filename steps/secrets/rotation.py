@@ -10,8 +10,21 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.secrets import (
+    EXTERNAL_SECRET_NOT_SYNCED,
+    NOT_ANNOTATED_FOR_RELOADER,
+    POD_NOT_RELOADED,
+    VAULT_WRITE_FAILS,
+)
+from clusterspec.journeys.rules.shared import TEST_POD_NOT_READY
+from clusterspec.journeys.shared.record import Recorder, require_any
+from clusterspec.journeys.shared.stores import VaultExternalSecrets
+from clusterspec.journeys.shared.vault import VAULT, ScratchKv
+from clusterspec.journeys.wiring import GetPodVantage, Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.digests import short_sha256
@@ -19,19 +32,6 @@ from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores import external_secrets, secrets
 from clusterspec.probes.secret_stores.secrets import Consumer
-from clusterspec.steps.secrets.rules import (
-    EXTERNAL_SECRET_NOT_SYNCED,
-    NOT_ANNOTATED_FOR_RELOADER,
-    POD_NOT_RELOADED,
-    VAULT_WRITE_FAILS,
-)
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, require_any
-from clusterspec.steps.vocabulary.rules import TEST_POD_NOT_READY
-from clusterspec.steps.vocabulary.stores import VaultExternalSecrets
-from clusterspec.steps.vocabulary.vault import VAULT, ScratchKv
-from clusterspec.steps.wiring import GetPodVantage, Scratch, Wait
 
 scenarios("secrets/rotation.feature")
 

@@ -5,9 +5,20 @@ from collections.abc import Callable, Mapping
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.secrets import (
+    SEALED_SECRET_NOT_SYNCED,
+    SEALING_KEY_DIFFERS,
+    WRONG_SEAL_NOT_REFUSED,
+)
+from clusterspec.journeys.rules.shared import NONE_EXISTS
+from clusterspec.journeys.shared import sealed
+from clusterspec.journeys.shared.record import Recorder, RequireSome, require_any
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import CredentialFile, Scratch, Wait
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.kubernetes import Api
@@ -15,17 +26,7 @@ from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores import sealed_secrets, secrets
 from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
 from clusterspec.probes.secret_stores.secrets import SecretDigests
-from clusterspec.steps.secrets.rules import (
-    SEALED_SECRET_NOT_SYNCED,
-    SEALING_KEY_DIFFERS,
-    WRONG_SEAL_NOT_REFUSED,
-)
-from clusterspec.steps.vocabulary import sealed, subjects
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, require_any
-from clusterspec.steps.vocabulary.rules import NONE_EXISTS
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.wiring import CredentialFile, Scratch, Wait
+from clusterspec.target.inventory import Planned
 
 scenarios("secrets/sealed_secrets.feature")
 

@@ -4,11 +4,11 @@ from datetime import UTC, datetime, timedelta
 
 from pytest_bdd import parsers, scenarios, then
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.secrets import SEALING_KEY_UNFIT
+from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.steps.secrets.rules import SEALING_KEY_UNFIT
-from clusterspec.steps.vocabulary.record import Recorder
 
 scenarios("secrets/sealing_key.feature")
 

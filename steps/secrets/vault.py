@@ -5,9 +5,27 @@ from functools import partial
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Acme, Planned
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.messages import describe_mismatch, format_value
+from clusterspec.journeys.rules.secrets import (
+    RAFT_DEGRADED,
+    VAULT_LOGIN_FAILS,
+    VAULT_READ_NOT_REFUSED,
+    VAULT_UI_NOT_SERVED,
+    VAULT_VOLUME_WRONG,
+    VAULT_WRITE_FAILS,
+)
+from clusterspec.journeys.shared.certificates import get_roots
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.vault import (
+    VAULT,
+    ScratchKv,
+    VaultServers,
+    read_raft_cluster,
+    retry_on_timeout,
+)
+from clusterspec.journeys.wiring import StopAsUnsupported, Wait
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import Claim
 from clusterspec.probes.digests import short_sha256
@@ -18,25 +36,7 @@ from clusterspec.probes.secret_stores.vault import KvSecret, VaultRefused
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.steps.secrets.rules import (
-    RAFT_DEGRADED,
-    VAULT_LOGIN_FAILS,
-    VAULT_READ_NOT_REFUSED,
-    VAULT_UI_NOT_SERVED,
-    VAULT_VOLUME_WRONG,
-    VAULT_WRITE_FAILS,
-)
-from clusterspec.steps.vocabulary.certificates import get_roots
-from clusterspec.steps.vocabulary.messages import describe_mismatch, format_value
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.vault import (
-    VAULT,
-    ScratchKv,
-    VaultServers,
-    read_raft_cluster,
-    retry_on_timeout,
-)
-from clusterspec.steps.wiring import StopAsUnsupported, Wait
+from clusterspec.target.inventory import Acme, Planned
 
 scenarios("secrets/vault.feature")
 

@@ -5,21 +5,13 @@ from dataclasses import dataclass, field
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.probes import kubernetes
-from clusterspec.probes.digests import short_sha256
-from clusterspec.probes.kubernetes import Api, Pod
-from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.secret_stores import vault
-from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
-from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.secrets.rules import RAFT_DEGRADED, VAULT_SEAL_STATE_WRONG, VAULT_WRITE_FAILS
-from clusterspec.steps.vocabulary.names import TimeoutsByName
-from clusterspec.steps.vocabulary.record import Recorder
-from clusterspec.steps.vocabulary.rules import VAULT_NOT_UNSEALED
-from clusterspec.steps.vocabulary.vault import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.secrets import RAFT_DEGRADED, VAULT_SEAL_STATE_WRONG, VAULT_WRITE_FAILS
+from clusterspec.journeys.rules.shared import VAULT_NOT_UNSEALED
+from clusterspec.journeys.shared.names import TimeoutsByName
+from clusterspec.journeys.shared.record import Recorder
+from clusterspec.journeys.shared.vault import (
     VAULT,
     ScratchKv,
     SealVault,
@@ -29,7 +21,15 @@ from clusterspec.steps.vocabulary.vault import (
     read_raft_cluster,
     read_server_states,
 )
-from clusterspec.steps.wiring import KillPod, Wait
+from clusterspec.journeys.wiring import KillPod, Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.digests import short_sha256
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.secret_stores import vault
+from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
+from clusterspec.probes.waiting import Timeouts
+from clusterspec.target.inventory import Planned
 
 scenarios("secrets/vault_resilience.feature")
 

@@ -10,22 +10,22 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.inventory import Planned
-from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster import storage
-from clusterspec.probes.kubernetes import Api, Pod
-from clusterspec.probes.vantage import Vantage
-from clusterspec.steps.storage.rules import (
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.rules.storage import (
     DATA_LEFT_BEHIND,
     DATA_NOT_KEPT,
     VOLUME_NOT_MOVED,
     VOLUME_NOT_PROVIDED,
 )
-from clusterspec.steps.vocabulary.record import no_findings, nothing_found
-from clusterspec.steps.wiring import GetPodVantage, Scratch, StopAsUnsupported, Wait
+from clusterspec.journeys.shared.record import no_findings, nothing_found
+from clusterspec.journeys.wiring import GetPodVantage, Scratch, StopAsUnsupported, Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.kubernetes import Api, Pod
+from clusterspec.probes.vantage import Vantage
+from clusterspec.target.inventory import Planned
 
 scenarios("storage/moving.feature")
 

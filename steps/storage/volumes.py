@@ -9,17 +9,14 @@ from dataclasses import dataclass
 import pytest
 from pytest_bdd import given, scenarios, then, when
 
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.health.scenarios import facts
-from clusterspec.health.storage.claims import CLAIM_PENDING
-from clusterspec.inventory import Planned
-from clusterspec.probes import kubernetes
-from clusterspec.probes.cluster import storage
-from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
-from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
-from clusterspec.probes.kubernetes import Api
-from clusterspec.steps.storage.rules import (
+from clusterspec.check.health.scenarios import facts
+from clusterspec.check.health.storage.claims import CLAIM_PENDING
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys import subjects
+from clusterspec.journeys.messages import format_value
+from clusterspec.journeys.rules.shared import TEST_OBJECTS_REMAIN
+from clusterspec.journeys.rules.storage import (
     DATA_NOT_KEPT,
     DEFAULT_CLASS_DIFFERS,
     STRATEGY_NOT_RECREATE,
@@ -27,12 +24,15 @@ from clusterspec.steps.storage.rules import (
     VOLUME_NOT_RETAINED,
     VOLUME_NOT_RWO,
 )
-from clusterspec.steps.vocabulary import subjects
-from clusterspec.steps.vocabulary.messages import format_value
-from clusterspec.steps.vocabulary.record import Recorder, RequireSome, no_findings, require_any
-from clusterspec.steps.vocabulary.rules import TEST_OBJECTS_REMAIN
-from clusterspec.steps.vocabulary.subjects import blaming_last_poll
-from clusterspec.steps.wiring import GetHealthSnapshot, GetPodVantage, RunHealthCheck, Scratch, Wait
+from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, require_any
+from clusterspec.journeys.subjects import blaming_last_poll
+from clusterspec.journeys.wiring import GetHealthSnapshot, GetPodVantage, RunHealthCheck, Scratch, Wait
+from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster import storage
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
+from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
+from clusterspec.probes.kubernetes import Api
+from clusterspec.target.inventory import Planned
 
 scenarios("storage/volumes.feature")
 

@@ -2,7 +2,7 @@
 
 from textwrap import indent
 
-from tests.apiserver.test_own_scenarios import User
+from tests.apiserver.journeys.test_own_scenarios import User
 
 
 def create_suite(apiserver, home, files):

@@ -9,7 +9,7 @@ import sys
 
 from clusterspec.cli import main
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.verify import watch, websites
+from clusterspec.verify.settling import watch, websites
 
 if __name__ == "__main__":
     api, proxy = map(int, sys.argv[1:3])

@@ -3,7 +3,7 @@
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 
-from clusterspec.health import Log, Ref
+from clusterspec.check.health import Log, Ref
 from tests.apiserver.objects import READY, condition, container, not_ready
 
 VERSIONS = {

@@ -5,10 +5,10 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.health.workloads.readiness import check_availability
+from clusterspec.check.health.workloads.readiness import check_availability
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.resources.run import RunIdentity
 from clusterspec.runner.check_mode import NamespaceLimitedApi
+from clusterspec.target.resources.run import RunIdentity
 from tests.apiserver.objects import (
     READY,
     Namespace,

@@ -2,9 +2,9 @@
 
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.resources import objects
-from clusterspec.resources.namespaces import Namespaces
-from clusterspec.resources.run import RunIdentity
+from clusterspec.target.resources import objects
+from clusterspec.target.resources.namespaces import Namespaces
+from clusterspec.target.resources.run import RunIdentity
 
 OURS = {"app.kubernetes.io/managed-by": objects.MANAGER, objects.RUN_ID_LABEL: "a-run"}
 RUN = RunIdentity("20261230-abcdef", "gw1")

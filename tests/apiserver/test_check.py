@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.discovery.draft import DiscoverySources, build_draft
-from clusterspec.inventory import load
+from clusterspec.cli.discovery.draft import DiscoverySources, build_draft
 from clusterspec.probes.vantage import LocalVantage
+from clusterspec.target.inventory import load
 from tests import warm
 from tests.apiserver.objects import READY, Namespace, condition, crashing, k3s_node, let_read, waiting
 from tests.architecture.code import ROOT

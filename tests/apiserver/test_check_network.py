@@ -12,9 +12,9 @@ from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import routes
 from tests.apiserver.objects import READY, Namespace, k3s_node, let_read
+from tests.unit.check.websites.routes import gateway, listener, route, rule
+from tests.unit.check.websites.world import WIKI, World, always, wiki
 from tests.unit.probes.servers import Authority
-from tests.unit.websites.routes import gateway, listener, route, rule
-from tests.unit.websites.world import WIKI, World, always, wiki
 
 GROUP = "gateway.networking.k8s.io"
 

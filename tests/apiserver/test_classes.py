@@ -4,7 +4,7 @@ from datetime import UTC, datetime, timedelta
 
 import pytest
 
-from clusterspec import health
+from clusterspec.check import health
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import LocalVantage
 from tests.apiserver.objects import READY

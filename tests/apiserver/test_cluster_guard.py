@@ -9,12 +9,11 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import UserError
 from clusterspec.probes.waiting import eventually
-from clusterspec.provisioning import kubeconfig
-from clusterspec.provisioning.lab.artifacts import conda
-from clusterspec.provisioning.rebuild import journal
-from clusterspec.verify import command
+from clusterspec.target import kubeconfig, rebuild_journal
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.programs import conda
+from clusterspec.verify.settling import command
 from tests.apiserver.gateway import serve_gateway
 from tests.apiserver.server import SOON, started
 from tests.rebuild.conftest import NAME, Owner
@@ -158,7 +157,7 @@ def test_a_resume_is_refused_until_the_context_is_switched_back(owner, servers, 
     if case == "old journal":
         shell(
             owner,
-            f"""sed -i '/"what": "contexts"/d' '{journal.find_unfinished(NAME).folder}/journal.jsonl'""",
+            f"""sed -i '/"what": "contexts"/d' '{rebuild_journal.find_unfinished(NAME).folder}/journal.jsonl'""",
         )
     also(owner, "bootstrap", INSTALL)
     shell(owner, SWITCH)
@@ -207,9 +206,11 @@ def test_a_resume_recovers_the_kubeconfig_of_a_killed_run(owner):
         )
         process.kill()
     (owner.outside / "killed").touch()
-    eventually(lambda: not journal.find_unfinished(NAME).working, bool, expected="its exit", timeouts=SOON)
+    eventually(
+        lambda: not rebuild_journal.find_unfinished(NAME).working, bool, expected="its exit", timeouts=SOON
+    )
     owner.rebuild(plan, resume=True)
-    assert (runs(owner), journal.find_unfinished(NAME)) == (["reset", "bootstrap"], None)
+    assert (runs(owner), rebuild_journal.find_unfinished(NAME)) == (["reset", "bootstrap"], None)
 
 
 @pytest.mark.usefixtures("owner")

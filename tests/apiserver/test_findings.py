@@ -5,13 +5,13 @@ from datetime import UTC, date, datetime, timedelta
 
 import pytest
 
-from clusterspec import health
+from clusterspec.check import health
+from clusterspec.check.health import Ref
 from clusterspec.cli import main
-from clusterspec.health import Ref
-from clusterspec.inventory.cluster import Accepted
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import eventually
+from clusterspec.target.inventory.cluster import Accepted
 from tests.apiserver.failures import FAILURES, HEALTHY, variable
 from tests.apiserver.objects import READY, let_read
 from tests.apiserver.server import SOON

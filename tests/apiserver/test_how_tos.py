@@ -10,22 +10,22 @@ from contextlib import ExitStack
 
 import pytest
 
-from clusterspec import paths
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.core import paths
+from clusterspec.target.programs import conda
 from tests.apiserver import objects
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.site import ago
 from tests.apiserver.test_tutorial import BLOCK, NODE, application, cluster, commands, is_as_printed, reader  # noqa: F401 - fixtures
+from tests.unit.bootstrap.repository import made
+from tests.unit.check.websites.world import WIKI, World, always
 from tests.unit.probes.servers import Authority
-from tests.unit.repository import made
-from tests.unit.websites.world import WIKI, World, always
 
 ZONE = "topology.kubernetes.io/zone"
 FOLLOWED = {
     *("agents", "backups", "check", "decisions", "operators", "rebuild", "risks", "verify", "websites"),
     "your-scenarios",
     *("tutorial", "your-cluster"),  # by test_tutorial.py
-    "nightly",  # by tests/products/first_night.py
+    "nightly",  # by tests/products/nightly/first_night.py
 }
 
 
@@ -65,7 +65,7 @@ def test_every_page_with_a_console_example_is_tested():
 def test_check(user):
     application(user.cluster, "photos", "immich", objects.crashing())
     application(user.cluster, "wiki", "wiki", READY)
-    user.follow("docs/check.md", red={"clusterspec check --snapshot cluster.json.gz"})
+    user.follow("docs/check/check.md", red={"clusterspec check --snapshot cluster.json.gz"})
 
 
 def test_operators(user):
@@ -75,13 +75,13 @@ def test_operators(user):
     application(user.cluster, "mirrors", "web", READY).create(
         "mirrors", {**mirror, "status": status}, group="/apis/example.org/v1"
     )
-    user.follow("docs/operators.md", red={"clusterspec check --operators operators.toml"})
+    user.follow("docs/check/operators.md", red={"clusterspec check --operators operators.toml"})
 
 
 def test_verify(user):
     application(user.cluster, "photos", "immich", objects.crashing())
     application(user.cluster, "wiki", "wiki", READY)
-    user.follow("docs/verify.md")
+    user.follow("docs/verify/verify.md")
 
 
 def serve_wiki(user, tmp_path, stack, certificate_name):
@@ -103,7 +103,7 @@ def serve_wiki(user, tmp_path, stack, certificate_name):
 def test_websites(user, tmp_path):
     with ExitStack() as stack:
         user.environment["SSL_CERT_FILE"] = str(serve_wiki(user, tmp_path, stack, "www.example.org"))
-        user.follow("docs/websites.md", red={"clusterspec check --network=websites"})
+        user.follow("docs/check/websites.md", red={"clusterspec check --network=websites"})
 
 
 def test_backups(user):
@@ -128,7 +128,7 @@ def test_backups(user):
     now, complete = ago(0), [condition(kind, "True") for kind in ("SuccessCriteriaMet", "Complete")]
     status = {"startTime": now, "completionTime": now, "succeeded": 1, "conditions": complete}
     media.create("jobs", {"metadata": metadata, "spec": job}, status, "/apis/batch/v1")
-    user.follow("docs/backups.md")
+    user.follow("docs/check/backups.md")
 
 
 def test_risks(user):
@@ -161,12 +161,12 @@ def test_risks(user):
     owner = ("ReplicaSet", f"photos-{objects.HASH}")
     media.pod("photos-0", READY, owner=owner, labels=of_pod, nodeName="attic", **template["spec"])
     assert user.run("clusterspec init")[0] == 0
-    user.follow("docs/risks.md", red={f"clusterspec without {ZONE}=attic", "clusterspec drift"})
+    user.follow("docs/check/risks.md", red={f"clusterspec without {ZONE}=attic", "clusterspec drift"})
 
 
 def test_your_scenarios(user):
     """Its features run in test_own_scenarios.py."""
-    user.follow("docs/your-scenarios.md")
+    user.follow("docs/journeys/your-scenarios.md")
 
 
 def test_agents(user):
@@ -192,7 +192,8 @@ def test_decisions(user):
     ):
         subprocess.run([*git, *words.split()], env=user.environment, capture_output=True, check=True)
     user.follow(
-        "docs/decisions.md", red={"clusterspec decisions", "clusterspec decisions --against origin/main"}
+        "docs/verify/decisions.md",
+        red={"clusterspec decisions", "clusterspec decisions --against origin/main"},
     )
 
 
@@ -208,7 +209,7 @@ def test_rebuild(user):
     (user.folder / "plan.json").write_text(
         json.dumps({"format_version": "1.2", "resource_changes": resources})
     )
-    blocks = BLOCK.finditer((paths.ROOT / "docs/rebuild.md").read_text(encoding="utf-8"))
+    blocks = BLOCK.finditer((paths.ROOT / "docs/bootstrap/rebuild.md").read_text(encoding="utf-8"))
     ((line, printed),) = (step for block in blocks for step in commands(block["session"] or ""))
     status, output, _ = user.run(line.split(" && ")[1].replace("<(tofu show -json plan)", "plan.json"))
     assert (status, is_as_printed(output, printed)) == (1, True), output

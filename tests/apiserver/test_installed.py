@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.target.programs import conda
 from tests.apiserver.installing import newcomer, require_a_verdict, run
 
 

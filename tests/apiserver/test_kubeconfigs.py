@@ -6,15 +6,15 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from clusterspec.faults import old_journals
-from clusterspec.faults.injection import revert_leftovers
-from clusterspec.inventory import Credential, load
+from clusterspec.lab.faults import old_journals
+from clusterspec.lab.faults.injection import revert_leftovers
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.provisioning import kubeconfig
-from clusterspec.provisioning.existing import ExistingProvider
-from tests.unit.formats.test_stored import OLDER, unpacked
+from clusterspec.target import kubeconfig
+from clusterspec.target.existing import ExistingProvider
+from clusterspec.target.inventory import Credential, load
+from tests.unit.core.formats.test_stored import OLDER, unpacked
 
 HERE = LocalVantage("here")
 REVIEW = {"apiVersion": "authentication.k8s.io/v1", "kind": "SelfSubjectReview"}

@@ -9,8 +9,8 @@ from collections import Counter
 
 import pytest
 
-from clusterspec import paths
 from clusterspec.cli import main
+from clusterspec.core import paths
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.probes.outcomes import CannotObserve

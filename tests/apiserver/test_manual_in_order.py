@@ -13,8 +13,8 @@ from functools import partial
 import pytest
 import tomli_w
 
-from clusterspec import paths
-from clusterspec.inventory import Inventory
+from clusterspec.core import paths
+from clusterspec.target.inventory import Inventory
 from tests.apiserver import objects
 from tests.apiserver import test_how_tos as how_tos
 from tests.apiserver import test_tutorial as tutorial
@@ -68,7 +68,7 @@ class ContinuingReader(tutorial.Reader):
                     assert tutorial.is_as_printed(output, printed.replace("home is", "… is")), output
 
     def expect_status(self, command, expected):
-        if command.startswith("pip "):  # tests/products/first_night.py installs the package
+        if command.startswith("pip "):  # tests/products/nightly/first_night.py installs the package
             return ""
         if command.startswith("sudo "):
             command = shlex.join(["clusterspec", *shlex.split(command)[2:], "--write-to=units"])

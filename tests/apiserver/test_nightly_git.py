@@ -6,8 +6,8 @@ import shutil
 
 import yaml
 
-from clusterspec import paths
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.core import paths
+from clusterspec.target.programs import conda
 from tests import warm
 from tests.apiserver.test_tutorial import cluster  # noqa: F401 - a fixture
 from tests.integration.nightly import git_suite

@@ -8,9 +8,10 @@ from concurrent.futures import ThreadPoolExecutor
 
 import pytest
 
-from clusterspec import cli, paths
+from clusterspec import cli
+from clusterspec.core import paths
 from clusterspec.probes.waiting import eventually
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.target.programs import conda
 from tests.apiserver.server import SOON
 from tests.unit.nightly.test_install import IN_CLUSTER, described
 

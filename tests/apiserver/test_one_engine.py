@@ -6,7 +6,7 @@ from collections import Counter
 
 import pytest
 
-from clusterspec.health.scenarios.definitions import SCENARIOS
+from clusterspec.check.health.scenarios.definitions import SCENARIOS
 from tests import warm
 from tests.apiserver.objects import RBAC, READY, Namespace, condition, crashing
 from tests.apiserver.site import ago

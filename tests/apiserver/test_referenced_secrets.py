@@ -8,9 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import cli, health, paths
-from clusterspec.health.secrets.unread import find_unread_secrets
-from clusterspec.health.snapshots.secret_requests import LogRedactor
+from clusterspec import cli
+from clusterspec.check import health
+from clusterspec.check.health.secrets.unread import find_unread_secrets
+from clusterspec.check.health.snapshots.secret_requests import LogRedactor
+from clusterspec.core import paths
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from tests.apiserver.objects import HASH, READY, Namespace, crashing, define, k3s_node
@@ -201,7 +203,7 @@ def test_a_failed_request_is_unknown_also_for_check(run, monkeypatch):
 
 @pytest.mark.parametrize("single_requests", [100, 0])
 def test_only_referenced_secrets_are_kept_by_default(cluster, monkeypatch, single_requests):
-    monkeypatch.setattr("clusterspec.health.snapshots.live._MAX_SINGLE_REQUESTS", single_requests)
+    monkeypatch.setattr("clusterspec.check.health.snapshots.live._MAX_SINGLE_REQUESTS", single_requests)
     snapshot = health.capture_snapshot(connect(cluster.kubeconfig), secrets="referenced", logs=False)
     assert {ref.name for ref, item in snapshot.of("Secret").items() if "data" in item} == {
         "database",

@@ -15,7 +15,7 @@ import pytest
 
 from tests.apiserver.library_suite import create_suite
 from tests.apiserver.server import ApiServer
-from tests.unit.redaction import generated
+from tests.unit.core.redaction import generated
 
 RANDOM_SEED = 96
 HTTP_CASES, BROWSER_CASES = 6, 2

@@ -2,10 +2,10 @@
 
 import pytest
 
+from clusterspec.lab.artifacts import pins
 from clusterspec.probes import kubernetes
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.provisioning.lab.artifacts import pins
 from tests.apiserver.objects import READY, Namespace, define, k3s_node, let_read
 
 

@@ -5,7 +5,7 @@ import tomllib
 
 import pytest
 
-from clusterspec import paths
+from clusterspec.core import paths
 from tests import warm
 
 EVERYWHERE = {

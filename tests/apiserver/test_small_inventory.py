@@ -5,10 +5,10 @@ from contextlib import ExitStack
 
 import pytest
 
-from clusterspec.inventory import load
+from clusterspec.target.inventory import load
 from tests.apiserver.test_how_tos import serve_wiki, user  # noqa: F401 - a fixture
 from tests.apiserver.test_tutorial import cluster, reader  # noqa: F401 - fixtures
-from tests.unit.websites.world import WIKI
+from tests.unit.check.websites.world import WIKI
 
 SMALL = '# mine\n[cluster]\nidle_workloads = ["arcade/server"]\n'
 WRITING = """\

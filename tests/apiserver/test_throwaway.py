@@ -1,6 +1,6 @@
 """`--target=throwaway` without Docker: a real API server, a real Git client, and a simulator in place of Flux.
 
-tests/products/test_throwaway.py has the real controllers on kind.
+tests/products/throwaway/test_throwaway.py has the real controllers on kind.
 """
 
 import json
@@ -15,12 +15,12 @@ from urllib.parse import urlsplit
 import pytest
 import yaml
 
-from clusterspec import paths
-from clusterspec._throwaway.routing import IngressVantage
+from clusterspec.bootstrap.throwaway.cluster.routing import IngressVantage
+from clusterspec.core import paths
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually, pause
-from clusterspec.provisioning.lab.artifacts import conda
-from clusterspec.reports import store
+from clusterspec.reports.record import store
+from clusterspec.target.programs import conda
 from tests.apiserver.server import SOON, started
 
 KUSTOMIZATION = "/apis/kustomize.toolkit.fluxcd.io/v1/namespaces/flux-system/kustomizations/flux-system"

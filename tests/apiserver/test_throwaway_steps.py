@@ -3,7 +3,7 @@
 import yaml
 
 from tests.apiserver.test_throwaway import Owner, define
-from tests.integration.throwaway.repositories import write_files
+from tests.integration.bootstrap.throwaway.repositories import write_files
 
 STEPS = """steps = [
     { manifests = "bootstrap/first.yaml" },

@@ -20,7 +20,7 @@ from pathlib import Path
 import pytest
 import tomli_w
 
-from clusterspec import paths
+from clusterspec.core import paths
 from tests import warm
 from tests.apiserver import notes_app, objects
 from tests.apiserver.server import ApiServer

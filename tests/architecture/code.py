@@ -1,7 +1,5 @@
 """The packages of the project, and its files as the architecture rules read them."""
 
-from __future__ import annotations
-
 import ast
 import re
 import shutil
@@ -15,12 +13,14 @@ from pathlib import Path
 
 ROOT = Path(__file__).parents[2]
 PACKAGE = ROOT / "clusterspec"
-(_CONTRACT,) = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["importlinter"][
-    "contracts"
+_CONTRACT = tomllib.loads((ROOT / "pyproject.toml").read_text("utf-8"))["tool"]["importlinter"]["contracts"][
+    0
 ]
 LAYERS = tuple(tuple(name.strip() for name in layer.split("|")) for layer in _CONTRACT["layers"])
 """From the top: each may import those below it."""
 PACKAGES = tuple(sorted(name for layer in LAYERS for name in layer if (PACKAGE / name).is_dir()))
+STEPS = ("steps", "clusterspec/journeys/shared", "clusterspec/journeys/steps")
+"""The folders with step definitions."""
 
 
 @dataclass(frozen=True)
@@ -31,11 +31,7 @@ class Module:
 
     @property
     def name(self) -> str:
-        return self.path.relative_to(ROOT).as_posix().removeprefix("clusterspec/")
-
-    @property
-    def package(self) -> str:
-        return self.name.partition("/")[0]
+        return self.path.relative_to(ROOT).as_posix()
 
     @cached_property
     def text(self) -> str:
@@ -56,26 +52,26 @@ class Module:
         return f"{self.name}:{getattr(node, 'lineno', 1)}"
 
     def imports(self) -> Iterator[tuple[str, ast.AST]]:
-        """Every import as ``package.module``, including those inside functions and under ``TYPE_CHECKING``."""
+        """Every import as ``package.module``, including lazy ones."""
         for node in self._nodes:
             if isinstance(node, ast.Import):
                 yield from ((alias.name, node) for alias in node.names)
             elif isinstance(node, ast.ImportFrom) and node.module and not node.level:
-                yield node.module.removeprefix("clusterspec."), node
+                yield node.module, node
 
 
-def modules(*packages: str, mentioning: str = "") -> list[Module]:
-    """All modules of these packages, or of all packages. Fails if there are none: a rule about nothing would pass.
+def modules(*folders: str, mentioning: str = "") -> list[Module]:
+    """All modules in these folders of the checkout, or in the whole source. A missing folder is an error.
 
     mentioning: a pattern without which a module cannot break the rule; to parse all of them takes ten seconds.
     """
     found = [
         Module(path)
-        for package in packages or PACKAGES
-        for path in sorted((PACKAGE / package).resolve().rglob("*.py"))
+        for folder in folders or ("clusterspec", "fixtures", "steps")
+        for path in sorted((ROOT / folder).rglob("*.py"))
         if "/modules/" not in path.as_posix()  # Go modules of the lab's artifacts
     ]
-    assert found, packages
+    assert all((ROOT / folder).is_dir() for folder in folders), folders
     return [each for each in found if re.search(mentioning, each.text)] if mentioning else found
 
 
@@ -103,15 +99,14 @@ def tracked() -> list[Path]:
 
 
 def copy_files(files: Iterable[Path], checkout: Path) -> None:
-    """Copy files of this checkout with the package's links, and with their compiled modules, which save ten seconds."""
+    """Copy files of this checkout with their compiled modules, which save ten seconds."""
     files = set(files)
-    links = filter(Path.is_symlink, PACKAGE.iterdir())
     compiled = [
         file
         for folder in {file.parent for file in files}
         for file in folder.glob(f"__pycache__/*.{sys.implementation.cache_tag}.pyc")
     ]
-    for file in {*files, *links, *compiled}:
+    for file in {*files, *compiled}:
         copy = checkout / file.relative_to(ROOT)
         copy.parent.mkdir(parents=True, exist_ok=True)
-        shutil.copy2(file, copy, follow_symlinks=False)
+        shutil.copy2(file, copy)

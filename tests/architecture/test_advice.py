@@ -6,8 +6,8 @@ from functools import cache
 
 import pytest
 
-from clusterspec import paths
 from clusterspec.cli import COMMANDS, parser
+from clusterspec.core import paths
 from tests.unit.cli.test_grammar import leaves
 
 ROOT_PARSER = parser()
@@ -20,34 +20,39 @@ OTHER_PROGRAM = re.compile(
 )
 RUNS = ("run", "nightly run", "verify")
 PRINTED_BY = {
-    "clusterspec/cli/_application_suite.py": ("init",),
-    **{f"clusterspec/cli/{module}": (module.lstrip("_").replace("_", "-"),) for module in COMMANDS},
-    "clusterspec/cli/lab.py": ("",),  # it also narrates the commands that a rehearsal runs
-    "clusterspec/cli/reference.py": ("check",),
-    "clusterspec/cli/_recording.py": ("record",),
-    "clusterspec/changes/data_risks.py": ("verify",),
-    "clusterspec/verify/gate.py": ("nightly run",),
-    "clusterspec/discovery/scope.py": ("check", "verify", "backups", "snapshot"),
-    "clusterspec/runner/lab_subset.py": ("lab",),
-    "fixtures/_harmless_choices.py": ("run",),
+    "clusterspec/cli/workflows/application_suite.py": ("init",),
+    **{f"clusterspec/cli/commands/{module}": (module.replace("_", "-"),) for module in COMMANDS},
+    "clusterspec/cli/commands/lab.py": ("",),  # it also narrates the commands that a rehearsal runs
+    "clusterspec/cli/results/decisions_output.py": ("decisions",),
+    "clusterspec/cli/workflows/mcp_": ("mcp",),
+    "clusterspec/cli/results/reference.py": ("check",),
+    "clusterspec/cli/workflows/recording.py": ("record",),
+    "clusterspec/verify/changes/data_risks.py": ("verify",),
+    "clusterspec/nightly/gate.py": ("nightly run",),
+    "clusterspec/cli/discovery/scope.py": ("check", "verify", "backups", "snapshot"),
+    "clusterspec/runner/collection/lab_subset.py": ("lab",),
+    "clusterspec/runner/harmless_choices.py": ("run",),
     # Only pytest has --target=throwaway; `lab run` takes the same options.
-    "clusterspec/_throwaway/": ("lab",),
-    "clusterspec/_throwaway/deployment.py": ("init", "run"),
-    "clusterspec/_throwaway/settings.py": ("run",),
-    "fixtures/_throwaway.py": ("lab",),
-    "fixtures/collection.py": RUNS,
-    "fixtures/controller.py": RUNS,
-    "fixtures/repository.py": ("run",),
-    "provisioning/lab/": ("lab",),
-    "provisioning/lab/variants/backlog/": ("",),  # command lines of other programs
-    "provisioning/lab/layers/": ("rebuild",),
-    "provisioning/proxmox.py": ("proxmox",),
+    "clusterspec/bootstrap/throwaway/": ("lab",),
+    "clusterspec/bootstrap/throwaway/planning/deployment.py": ("init", "run"),
+    "clusterspec/bootstrap/throwaway/settings.py": ("run",),
+    "clusterspec/runner/throwaway.py": ("lab",),
+    "clusterspec/runner/collection/selection.py": RUNS,
+    "clusterspec/runner/controller.py": RUNS,
+    "clusterspec/runner/fixtures/repository.py": ("run",),
+    "clusterspec/lab/": ("lab",),
+    "clusterspec/lab/faults/": ("check", *RUNS),
+    "clusterspec/cli/workflows/verifying": ("verify",),
+    "clusterspec/cli/workflows/commit_statuses.py": ("verify",),
+    "clusterspec/lab/variants/backlog/": ("",),  # command lines of other programs
+    "clusterspec/lab/layers/": ("rebuild",),
+    "clusterspec/target/proxmox.py": ("proxmox",),
     "clusterspec/verify/": ("verify",),
-    "clusterspec/discovery/": ("init",),
+    "clusterspec/cli/discovery/": ("init",),
     "clusterspec/nightly/": ("nightly",),
     "clusterspec/nightly/install/": ("nightly install",),
-    "clusterspec/repository/": ("decisions",),
-    "provisioning/rebuild/": ("rebuild",),
+    "clusterspec/bootstrap/repository/": ("decisions",),
+    "clusterspec/bootstrap/rebuild/": ("rebuild",),
 }
 """By the longest matching path prefix. All other code is shared by `check` and the commands that run scenarios."""
 
@@ -105,7 +110,7 @@ def find_wrong_advice(message, commands):
 
 def test_advice_names_only_commands_and_options_that_exist():
     wrong = []
-    for folder in ("clusterspec", "fixtures", "provisioning", "reports", "steps"):
+    for folder in ("clusterspec", "fixtures", "steps"):
         for file in sorted((paths.ROOT / folder).rglob("*.py")):
             name, source = file.relative_to(paths.ROOT).as_posix(), file.read_text(encoding="utf-8")
             if "--" not in source and not re.search(r"(?<!from )clusterspec ", source):

@@ -10,10 +10,13 @@ from pathlib import Path
 
 from tests.architecture.code import ROOT, copy_files, tracked
 
-LAB = "provisioning/lab"
+LAB = "clusterspec/lab"
 NEW = (
-    *(f"clusterspec/applications/gitea/{name}.py" for name in ("__init__", "api", "audit", "pages")),
-    *(f"platform/k8s/{name}.yaml" for name in ("applications/gitea", "gitea/gitea", "gitea-secrets/secrets")),
+    *(f"clusterspec/probes/products/gitea/{name}.py" for name in ("__init__", "api", "audit", "pages")),
+    *(
+        f"provisioning/k8s/{name}.yaml"
+        for name in ("applications/gitea", "gitea/gitea", "gitea-secrets/secrets")
+    ),
     f"{LAB}/images/gitea.toml",
 )
 LONGER = {
@@ -43,20 +46,20 @@ import json
 from pathlib import Path
 from tempfile import mkdtemp
 
-from clusterspec.runner.rows import expand
-from clusterspec.inventory import load
-from clusterspec.provisioning.graph import plan
-from clusterspec.provisioning.lab.artifacts import pins
-from clusterspec.provisioning.lab.images import definitions
-from clusterspec.provisioning.lab.units.discovery import discover
-from tests.unit.discovery import paper
+from clusterspec.journeys.features.rows import expand
+from clusterspec.target.inventory import load
+from clusterspec.target.graph import plan_batches
+from clusterspec.lab.artifacts import pins
+from clusterspec.lab.images import definitions
+from clusterspec.lab.units.discovery import discover
+from tests.unit.cli.discovery import paper
 
 lab = load(Path("inventories/lab.toml"))
 objects = paper.built(lab, Path(mkdtemp(dir=".")))
 secrets = "/api/v1/secrets"
 print(json.dumps({
     "scenarios": ["Wiki"] in [list(row) for row in expand(["each:relying-party"], [["<party>"]], lambda: lab)],
-    "unit": "wiki" in {unit.name for batch in plan(discover()) for unit in batch},
+    "unit": "wiki" in {unit.name for batch in plan_batches(discover()) for unit in batch},
     "program": "wiki" in {wheel.name for wheel in pins.load().wheels},
     "image": "wiki" in {image.name for image in definitions.load()},
     "Ingress": ("/apis/networking.k8s.io/v1/ingresses", "wiki", "wiki") in objects,

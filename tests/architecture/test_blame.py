@@ -5,8 +5,8 @@ from collections.abc import Iterator
 
 import pytest
 
-from clusterspec.findings import catalogue
-from tests.architecture.code import modules
+from clusterspec.core.findings import catalogue
+from tests.architecture.code import STEPS, modules
 
 BLAMES = {"blaming", "blaming_last_poll", "blame_host"}
 WAITS = {"eventually", "holds"}
@@ -15,13 +15,15 @@ BY_VIOLATIONS = {"no_violation", "nothing_is_unread", "no_waiver_is_stale"}
 
 
 def test_every_assertion_and_wait_of_a_step_blames_an_object() -> None:
-    bare = [module.place(node) for module in modules("steps") for node in _bare(ast.parse(module.text))]
+    bare = [module.place(node) for module in modules(*STEPS) for node in _bare(ast.parse(module.text))]
     assert bare == [], "\n".join(["put these into `with blaming(RULE, subject):`", *bare])
 
 
 def test_every_step_rule_has_a_remediation() -> None:
     rules = {
-        rule.reason: rule for topic in catalogue.group_rules_by_topic(["steps"]).values() for rule in topic
+        rule.reason: rule
+        for topic in catalogue.group_rules_by_topic(["journeys/rules", "journeys/steps"]).values()
+        for rule in topic
     }
     assert "SnapshotOutdated" in rules
     assert [reason for reason, rule in rules.items() if not rule.remediation] == []

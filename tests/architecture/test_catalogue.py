@@ -3,18 +3,18 @@
 import ast
 from collections import defaultdict
 
-from clusterspec.findings import catalogue
-from clusterspec.health.settings.reasons import is_known
+from clusterspec.check.health.settings.reasons import is_known
+from clusterspec.core.findings import catalogue
 from tests.architecture.code import Module, modules
 
 COPYING = {
-    "_throwaway/blockers.py": "saves causes for the bootstrap step, which gives them its rule",
-    "_throwaway/omissions.py": "turns the violations of repository checks into such causes",
-    "_throwaway/revisions.py": "turns the violations of repository checks into the findings of an upgrade test",
-    "_throwaway/verdict.py": "returns restarts to the step that gives them its rule",
-    "reports/causes.py": "reads the cause in a record",
-    "tracing/objects.py": "gives the finding at the end of a walk its path",
-    "tracing/walk.py": "names other findings without their evidence",
+    "clusterspec/bootstrap/throwaway/verdicts/blockers.py": "saves causes for the bootstrap step",
+    "clusterspec/bootstrap/throwaway/verdicts/omissions.py": "turns violations into such causes",
+    "clusterspec/bootstrap/throwaway/planning/revisions.py": "turns violations into findings of an upgrade test",
+    "clusterspec/bootstrap/throwaway/verdicts/verdict.py": "returns restarts to the step that gives them its rule",
+    "clusterspec/reports/record/causes.py": "reads the cause in a record",
+    "clusterspec/check/tracing/objects.py": "gives the finding at the end of a walk its path",
+    "clusterspec/check/tracing/walk.py": "names other findings without their evidence",
 }
 """The modules that make a finding from another one, or for a step that declares the rule."""
 SHARED = {
@@ -38,7 +38,7 @@ def calls(module: Module, function: str) -> list[ast.Call]:
 
 
 def importers(name: str, source: str) -> list[Module]:
-    return modules(mentioning=rf"from clusterspec\.findings\.{source} import (?:\([^)]*|.*)\b{name}\b")
+    return modules(mentioning=rf"from clusterspec\.core\.findings\.{source} import (?:\([^)]*|.*)\b{name}\b")
 
 
 def test_only_listed_modules_call_the_finding_constructor():
@@ -51,7 +51,6 @@ def test_every_rule_is_in_the_catalogue():
         (module.place(call), getattr(call.args[0], "value", None) if call.args else None)
         for module in importers("Rule", "rule")
         for call in calls(module, "Rule")
-        if module.package != "compat"
     }
     rules = catalogue.all_rules()
     assert [place for place, reason in declared if reason not in rules] == []
@@ -87,6 +86,6 @@ def test_only_listed_names_are_shared_by_several_rules():
 
 
 def test_rules_outside_steps_and_fixtures_describe_a_failing_and_a_harmless_case():
-    packages = (package for package in catalogue.PACKAGES if package not in {"steps", "fixtures"})
+    packages = {*catalogue.PACKAGES, "journeys/restores"} - {"journeys", "runner"}
     rules = (rule for topic in catalogue.group_rules_by_topic(packages).values() for rule in topic)
     assert [rule for rule in rules if not (rule.summary and rule.failing and rule.harmless)] == []

@@ -9,23 +9,28 @@ import pytest
 from tests.architecture.code import modules
 
 JUDGES = (
-    "findings/*",
-    "health/*",
-    "kube/*",
-    "tracing/*",
-    "diagnosis/causes.py",
-    "diagnosis/*_issues.py",
-    "probes/*/rules.py",
-    "reports/run_evaluation.py",
-    "repository/rules/*",
+    "clusterspec/core/findings/*",
+    "clusterspec/check/health/*",
+    "clusterspec/core/kube/*",
+    "clusterspec/check/tracing/*",
+    "clusterspec/check/diagnosis/causes.py",
+    "clusterspec/check/diagnosis/*_issues.py",
+    "clusterspec/probes/*/rules.py",
+    "clusterspec/reports/evaluation/run_evaluation.py",
+    "clusterspec/bootstrap/repository/analysis/*",
+    "clusterspec/bootstrap/repository/rules/*",
+    "clusterspec/bootstrap/repository/simulation/*",
 )
-DATE_A_SNAPSHOT = {"health/snapshots/live.py", "health/snapshots/files.py"}
+DATE_A_SNAPSHOT = {
+    "clusterspec/check/health/snapshots/live.py",
+    "clusterspec/check/health/snapshots/files.py",
+}
 """Where neither the server nor an object tells the time."""
 MAKE_A_SNAPSHOT = {"Snapshot", "snapshot_from_objects"}
 IN_LOCAL_TIME = {
-    "nightly/night.py",  # the fault of the owner's day
-    "provisioning/lab/artifacts/cache.py",  # checks an entry once a day
-    "reports/console.py",  # "since 14:02"
+    "clusterspec/nightly/night.py",  # the fault of the owner's day
+    "clusterspec/target/programs/cache.py",  # checks an entry once a day
+    "clusterspec/reports/text/console.py",  # "since 14:02"
 }
 CLOCKS = {"datetime.now", "datetime.utcnow", "datetime.today", "date.today", "time.time", "time.time_ns"}
 LOCAL = {"datetime.today", "date.today", "time.localtime", "time.mktime", "time.ctime", "time.strftime"}

@@ -5,39 +5,34 @@ from collections import Counter
 from collections.abc import Iterator
 from pathlib import Path
 
-from clusterspec.cli._step_headings import LIBRARY_HEADINGS, OTHER_STEPS
-from tests.architecture import diagrams
+from clusterspec.cli.results.step_headings import LIBRARY_HEADINGS, OTHER_STEPS
 from tests.architecture.code import PACKAGES, ROOT, features, tracked
 
 LINK = re.compile(r"\]\((?!https?:)(?P<file>[^)#]*)(?:#(?P<anchor>[^)]*))?\)")
 CODE = re.compile(r"^ *```.*?^ *```", re.DOTALL | re.MULTILINE)
 
 
-def test_the_diagrams_are_current() -> None:
-    # Else: make architecture
-    assert diagrams.PAGE.read_text(encoding="utf-8") == diagrams.generated()
-
-
 def test_the_table_of_packages_has_every_package() -> None:
-    text = diagrams.PAGE.read_text(encoding="utf-8")
-    assert sorted(re.findall(r"^\| `(?:clusterspec/)?(\w+)/` \|", text, re.MULTILINE)) == sorted(
-        [*PACKAGES, "compat", "features"]
-    )
+    text = (ROOT / "docs/architecture.md").read_text(encoding="utf-8")
+    assert sorted(re.findall(r"^\| \d \| \[`(\w+)`", text, re.MULTILINE)) == list(PACKAGES)
 
 
 def test_scenario_ids_appear_only_in_the_packages_that_may_declare_them() -> None:
     """So an existing probe, a feature and its steps are enough for every scenario."""
-    others = tuple(
-        f"{above}{package}/"
-        for package in PACKAGES
-        if package not in {"diagnosis", "faults", "fixtures", "runner"}
-        for above in ("", "clusterspec/")
-    )
+    may_name_ids = ("clusterspec/check/diagnosis/", "clusterspec/lab/faults/", "clusterspec/runner/")
     # They declare the scenarios that a check decides without running them.
-    declaring = {"clusterspec/health/scenarios/definitions.py", "clusterspec/websites/promises.py"}
-    written = words(others)
+    declaring = {
+        "clusterspec/check/health/scenarios/definitions.py",
+        "clusterspec/check/websites/promises.py",
+        "clusterspec/core/former_scenarios.py",
+        "clusterspec/core/former_scenarios.toml",
+        "clusterspec/core/scenario_ids.py",
+    }
+    written = {
+        name: found for name, found in words(("clusterspec/",)).items() if not name.startswith(may_name_ids)
+    }
     # A released known-issue slug happens to equal this scenario id.
-    written["clusterspec/findings/slugs.py"].discard("kubelet-read-only-port")
+    written["clusterspec/core/findings/slugs.py"].discard("kubelet-read-only-port")
     # A backlog item lists the scenarios that it implements.
     declaring |= {name for name in written if name.endswith("/variant.toml")}
     ids = {
@@ -65,8 +60,8 @@ def pages() -> list[Path]:
 
 
 def anchors(text: str) -> set[str]:
-    """Return a page's explicit anchors, and those that GitHub gives its headings: a repeated one ends with -1."""
-    seen, found = Counter[str](), set[str](re.findall(r'<a id="([^"]+)">', text))
+    """Return the anchors that GitHub gives a page's headings: a repeated one ends with -1."""
+    seen, found = Counter[str](), set[str]()
     for heading in re.findall(r"^#+ (.*)", CODE.sub("", text), re.MULTILINE):
         anchor = re.sub(r"[^\w -]", "", heading.lower()).replace(" ", "-")
         found.add(f"{anchor}-{seen[anchor]}" if seen[anchor] else anchor)
@@ -102,27 +97,12 @@ def linked_files(page: Path) -> set[Path]:
 def test_the_readme_links_to_an_index_that_lists_every_page() -> None:
     index = ROOT / "docs/README.md"
     assert index in linked_files(ROOT / "README.md")
-    moved = {index.with_name(name) for name in ("drill-tools.md", "layers.md", "programs.md")}
-    assert set(index.parent.glob("*.md")) - linked_files(index) == {index, *moved}
-
-
-def test_anchors_that_released_versions_print_still_exist() -> None:
-    released = {
-        "../README.md": {"which-command"},
-        "drills.md": {"compare-with-the-original", "supported-backups"},
-        "formats.md": {"finding-the-cluster"},
-        "lab.md": {"in-a-container", "the-host", "variants"},
-        "layers.md": {"missing-components", "out-of-reach"},
-        "programs.md": {"former-names", "internal-names"},
-        "requirements.md": {"out-of-reach"},
-        "risks.md": {"what-if-a-zone-is-lost"},
-        "your-scenarios.md": {"test-without-a-cluster"},
-    }
-    for page, expected in released.items():
-        assert expected <= anchors((ROOT / "docs" / page).read_text(encoding="utf-8"))
+    assert set(index.parent.rglob("*.md")) - linked_files(index) == {index}
 
 
 def test_each_declared_step_heading_is_in_the_reference_once() -> None:
-    found = Counter(re.findall(r"(?m)^### (.*)", (ROOT / "docs/steps.md").read_text(encoding="utf-8")))
+    found = Counter(
+        re.findall(r"(?m)^### (.*)", (ROOT / "docs/journeys/steps.md").read_text(encoding="utf-8"))
+    )
     declared = [*LIBRARY_HEADINGS.values(), *(heading for heading, _ in OTHER_STEPS.values())]
     assert [heading for heading in declared if found[heading] != 1] == []

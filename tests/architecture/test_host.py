@@ -1,4 +1,4 @@
-"""The lab and its proofs take from the host only what docs/lab.md lists: the next host has nothing else.
+"""The lab and its proofs take from the host only what docs/bootstrap/lab.md lists: the next host has nothing else.
 
 A file of the lab's system is a `SystemPath`, and a program of it runs by `system.command` or by a launcher of `tools`.
 """
@@ -10,16 +10,16 @@ from pathlib import Path, PurePosixPath
 
 import pytest
 
-from clusterspec.provisioning.lab import preconditions, variants
-from clusterspec.provisioning.lab.artifacts import pins, tools
+from clusterspec.lab import preconditions, variants
+from clusterspec.lab.artifacts import pins, tools
 from tests.architecture.code import ROOT, Module
 
-FOLDERS = ("provisioning/lab", "provisioning/image", "tests/products")
+FOLDERS = ("clusterspec/lab", "clusterspec/target/programs", "tests/products")
 FILES = ("/dev", "/proc", "/sys", "/run/netns", "/var/lib/clusterspec")
 PROGRAMS = ("apt-get", "cp", "dpkg-deb", "env", "findmnt", "modprobe", "rm", "sh", *preconditions.TOOLS)
 EXCEPTIONS = {
-    ("provisioning/lab/host_check.py", "/etc"): "only compared with the place of the cache",
-    ("provisioning/lab/host_check.py", "/usr"): "only compared with the place of the cache",
+    ("clusterspec/lab/host_check.py", "/etc"): "only compared with the place of the cache",
+    ("clusterspec/lab/host_check.py", "/usr"): "only compared with the place of the cache",
     ("tests/products/guest/qemu.py", "qemu-system-x86_64"): "its proof asks for it first",
     ("tests/products/guest/smallest.py", "/mnt/artifacts/artifacts.json"): "it runs in the guest",
     ("tests/products/machine.py", "/lib/systemd/systemd"): "these proofs boot the host's systemd",
@@ -27,7 +27,7 @@ EXCEPTIONS = {
     ("tests/products/test_cgroup_v2.py", "/seed"): "written for the guest",
     ("tests/products/test_cilium.py", "/lib/modules"): "shows that the host has not changed",
     (
-        "tests/products/test_throwaway_isolation.py",
+        "tests/products/throwaway/test_throwaway_isolation.py",
         "losetup",
     ): "creates the host's disk; part of Debian's base system",
 }
@@ -37,9 +37,11 @@ _STARTS = {"subprocess", "processes", "lab"}
 
 @cache
 def modules() -> tuple[Module, ...]:
-    """Without the programs of pods, which are in a variant's repository."""
+    """Without the programs of pods, which are in a variant's repository, and faults, which run on machines."""
     files = (file for folder in FOLDERS for file in sorted((ROOT / folder).rglob("*.py")))
-    return tuple(Module(file) for file in files if "platform" not in file.relative_to(ROOT).parts)
+    return tuple(
+        Module(file) for file in files if {"platform", "faults"}.isdisjoint(file.relative_to(ROOT).parts)
+    )
 
 
 def assigned(nodes: Sequence[ast.AST]) -> dict[str, list[ast.expr]]:
@@ -158,5 +160,5 @@ def test_no_call_omits_a_system_argument_that_defaults_to_the_host() -> None:
 
 
 def test_the_manual_lists_the_required_host_files_and_programs() -> None:
-    manual = (ROOT / "docs/lab.md").read_text(encoding="utf-8")
+    manual = (ROOT / "docs/bootstrap/lab.md").read_text(encoding="utf-8")
     assert [name for name in (*FILES, *PROGRAMS) if f"`{name}`" not in manual] == []

@@ -8,7 +8,6 @@ import os
 import re
 import subprocess
 import tomllib
-import venv
 import zipfile
 from importlib.metadata import packages_distributions
 from pathlib import Path
@@ -18,37 +17,37 @@ from hatchling.builders.sdist import SdistBuilder
 from hatchling.builders.wheel import WheelBuilder
 from packaging.requirements import Requirement
 
-from clusterspec import extras, paths
-from clusterspec.findings import catalogue
-from tests import warm
-from tests.architecture.code import PACKAGE, ROOT, copy_files, tracked
+from clusterspec.core import extras, paths
+from clusterspec.core.findings import catalogue
+from tests import warm, wheels
+from tests.architecture.code import PACKAGE, ROOT, tracked
 
 SETTINGS = tomllib.loads((ROOT / "pyproject.toml").read_text(encoding="utf-8"))
 PROJECT = SETTINGS["project"]
-LINKED = [link.name for link in PACKAGE.iterdir() if link.is_symlink()]
-DATA = ("debian-packages.txt", "deploy", "features", "inventories", "platform", "setup.sh")
+DATA = (
+    "debian-packages.txt",
+    "deploy",
+    "features",
+    "fixtures",
+    "inventories",
+    "provisioning",
+    "setup.sh",
+    "steps",
+)
 ONLY_DEV = ("hypothesis", "jsonschema", "hatchling", "importlinter")
 
 
 @pytest.fixture(scope="module")
 def wheel(tmp_path_factory):
-    (file,) = WheelBuilder(str(ROOT)).build(directory=str(tmp_path_factory.mktemp("dist")))
-    with zipfile.ZipFile(file) as opened:
+    with zipfile.ZipFile(wheels.build(tmp_path_factory.mktemp("dist"))) as opened:
         yield opened
 
 
 @pytest.fixture(scope="module")
 def installed(wheel, tmp_path_factory):
     """The packages of a new environment: the wheel, and links to those of this one except for the extras."""
-    folder = tmp_path_factory.mktemp("venv")
-    venv.create(folder, symlinks=True)
-    (site,) = folder.glob("lib/*/site-packages")
-    wheel.extractall(site)
-    hidden = ("clusterspec", *ONLY_DEV, *(name for names in extras.MODULES.values() for name in names))
-    for each in Path(pytest.__file__).parents[1].iterdir():
-        if not each.name.lstrip("_").removeprefix("editable_impl_").startswith(hidden):
-            (site / each.name).symlink_to(each)
-    return site
+    hidden = (*ONLY_DEV, *(name for names in extras.MODULES.values() for name in names))
+    return wheels.install(wheel.filename, tmp_path_factory.mktemp("venv"), hidden)
 
 
 def python(site, folder, *arguments):
@@ -63,9 +62,9 @@ def test_the_wheel_has_the_tracked_files_with_their_modes(wheel):
         f"clusterspec/{name.removeprefix('clusterspec/')}": path.stat().st_mode
         for path in tracked()
         for name in [path.relative_to(ROOT).as_posix()]
-        if name.partition("/")[0] in {"clusterspec", *LINKED, *DATA} and not name.startswith("inventories/")
+        if name.partition("/")[0] in {"clusterspec", *DATA} and not name.startswith("inventories/")
     }
-    assert "clusterspec/platform/bootstrap.sh" in wanted
+    assert "clusterspec/provisioning/bootstrap.sh" in wanted
     assert [name for name, mode in wanted.items() if packed.get(name, ~mode) & 0o100 != mode & 0o100] == []
     assert {name.partition("/")[0].partition("-")[0] for name in packed} == {"clusterspec"}
 
@@ -91,15 +90,6 @@ def test_the_source_distribution_builds_the_same_wheel(wheel, tmp_path):
     assert build_contents(sdist.removesuffix(".tar.gz"), tmp_path) == list_contents(wheel)
 
 
-def test_a_zip_archive_with_text_files_for_symlinks_builds_the_same_wheel(wheel, tmp_path):
-    source = tmp_path / "source"
-    copy_files(tracked(), source)
-    for name in LINKED:
-        (source / "clusterspec" / name).unlink()
-        (source / "clusterspec" / name).write_text(f"../{name}")
-    assert build_contents(source, tmp_path) == list_contents(wheel)
-
-
 def test_an_editable_install_only_points_to_the_checkout(tmp_path):
     names = [name for name, *_ in build_contents(ROOT, tmp_path, "editable")]
     assert [Path(name).suffix for name in names if ".dist-info/" not in name] == [".pth"]
@@ -111,7 +101,7 @@ def test_an_editable_install_only_points_to_the_checkout(tmp_path):
         ("reports/out/runs/1/run.json", False),
         ("inventories/mine.toml", False),
         ("inventories/secrets/kubeconfig", False),
-        ("platform/terraform/terraform.tfstate.backup", False),
+        ("provisioning/terraform/terraform.tfstate.backup", False),
         ("inventories/lab.toml", True),
         ("inventories/example-live.toml", True),
     ],

@@ -1,8 +1,8 @@
-"""`platform/` has the Kustomizations of the platform that the lab can apply, with the same names and dependencies."""
+"""`provisioning/` has the Kustomizations of the platform that the lab can apply, with their names and dependencies."""
 
 from collections.abc import Collection, Mapping
 
-from clusterspec.provisioning.lab.units import kustomization
+from clusterspec.lab.units import kustomization
 
 PLATFORM = {
     "authentik": "vault external-secrets-config sso-secrets cert-manager ingress-nginx",

@@ -7,7 +7,7 @@ from pathlib import Path
 import jsonschema
 import pytest
 
-from clusterspec.inventory import reference
+from clusterspec.target.inventory import reference
 
 SCHEMA = reference.FOLDER / "schema.json"
 

@@ -7,9 +7,9 @@ import pytest
 import yaml
 from pytest_bdd.parser import FeatureParser
 
-from clusterspec import rbac as rights
-from clusterspec.inventory import load
-from clusterspec.inventory.write import flatten_inventory
+from clusterspec.reports import rbac as rights
+from clusterspec.target.inventory import load
+from clusterspec.target.inventory.write import flatten_inventory
 from tests.architecture.code import ROOT, features
 from tests.unfinished import allow_until_ci
 

@@ -4,7 +4,7 @@ import ast
 import re
 from collections.abc import Iterator
 
-from tests.architecture.code import ROOT, Module, features, modules
+from tests.architecture.code import ROOT, STEPS, Module, features, modules
 
 STEP_DECORATORS = {"given", "when", "then", "step"}
 IPV4 = re.compile(r"(?<![\w.])(?:\d{1,3}\.){3}\d{1,3}(?![\w.])")
@@ -16,7 +16,7 @@ def test_only_the_waiting_module_sleeps() -> None:
         module.place(node)
         for module in modules(mentioning=r"\bsleep\b")
         for node in module.nodes(ast.Attribute, ast.ImportFrom)
-        if _sleeps(node) and module.name != "probes/waiting.py"
+        if _sleeps(node) and module.name != "clusterspec/probes/waiting.py"
     ]
     assert wrong == []
 
@@ -33,37 +33,25 @@ def _sleeps(node: ast.AST) -> bool:
 
 
 def test_only_steps_assert() -> None:
-    packages = (
-        "applications",
-        "discovery",
-        "faults",
-        "fixtures",
-        "nightly",
-        "preflight",
-        "probes",
-        "provisioning",
-        "redaction",
-        "reports",
-        "repository",
-        "runner",
-        "resources",
-    )
-    suspects = modules(*packages, mentioning=r"assert\b")
+    has_steps = (*STEPS, "clusterspec/runner/recorder.py")
+    suspects = [module for module in modules(mentioning=r"assert\b") if not module.name.startswith(has_steps)]
     assert [module.place(node) for module in suspects for node in module.nodes(ast.Assert)] == []
 
 
 def test_probes_do_not_wait_log_or_print() -> None:
     imported = [
         f"{module.place(node)} imports {name}"
-        for module in modules("probes", mentioning="logging")
+        for module in modules("clusterspec/probes", mentioning="logging")
         for name, node in module.imports()
         if name == "logging"
     ]
     called = [
         module.place(node)
-        for module in modules("probes", mentioning=r"(?:eventually|holds|print)\(")
+        for module in modules("clusterspec/probes", mentioning=r"(?:eventually|holds|print)\(")
         for node in module.nodes(ast.Call)
         if _called(node) in {"eventually", "holds", "print"} and module.path.name != "waiting.py"
+        # An adapter operates the pages of its application.
+        if not module.path.match("products/*/pages.py")
     ]
     assert imported + called == []
 
@@ -75,19 +63,14 @@ def _called(node: ast.AST) -> str:
 
 def test_every_feature_has_a_step_module_and_every_step_module_a_feature() -> None:
     twins = {path.relative_to(ROOT / "features").with_suffix("") for path in features()}
-    steps = {
-        module.path.relative_to(ROOT / "steps").with_suffix("")
-        for module in modules("steps")
-        if module.path.name not in {"__init__.py", "rules.py", "wiring.py"}
-        and "vocabulary" not in module.path.relative_to(ROOT).parts
-    }
+    steps = {module.path.relative_to(ROOT / "steps").with_suffix("") for module in modules("steps")}
     assert twins == steps
 
 
 def test_a_step_is_at_most_three_statements() -> None:
     wrong = [
         f"{module.place(step)} {step.name}: {size}"
-        for module in modules("steps")
+        for module in modules(*STEPS)
         for step in _steps(module)
         if (size := _statements(step)) > 3
     ]
@@ -112,7 +95,7 @@ def _statements(step: ast.FunctionDef) -> int:
 def test_no_step_function_has_the_name_of_a_test() -> None:
     wrong = [
         module.place(step)
-        for module in modules("steps", mentioning="def test")
+        for module in modules(*STEPS, mentioning="def test")
         for step in _steps(module)
         if step.name[:4] == "test"
     ]
@@ -122,7 +105,7 @@ def test_no_step_function_has_the_name_of_a_test() -> None:
 def test_steps_contain_no_address_and_no_secret() -> None:
     wrong = [
         f"{module.name}:{number} {line.strip()}"
-        for module in modules("steps")
+        for module in modules(*STEPS)
         for number, line in enumerate(module.text.splitlines(), 1)
         if IPV4.search(line) or SECRET.search(line)
     ]

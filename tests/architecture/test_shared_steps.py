@@ -1,8 +1,8 @@
 """Every shared step has a test in which it must fail."""
 
-from clusterspec.findings.finding import Found
-from tests.apiserver.test_own_scenarios import CA_STEPS, SENTENCES
-from tests.integration.drills.test_near_misses import CHECK_STEPS, SETUP_STEPS
+from clusterspec.core.findings.finding import Found
+from tests.apiserver.journeys.test_own_scenarios import CA_STEPS, SENTENCES
+from tests.integration.journeys.restores.test_near_misses import CHECK_STEPS, SETUP_STEPS
 from tests.shared_steps import EXAMPLES, find_step
 
 

@@ -1,4 +1,4 @@
-"""The form of every feature. `tests/unit/faults` checks that faults and incidents match the specification."""
+"""The form of every feature. `tests/unit/lab/faults` checks that faults and incidents match the specification."""
 
 from pathlib import Path
 

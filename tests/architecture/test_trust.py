@@ -27,14 +27,20 @@ MAKES_A_CLIENT |= {
 SETTINGS = ("SSL_CERT_FILE", "SSL_CERT_DIR", "_CA_BUNDLE", "GIT_SSL_CAINFO", "http.sslCAInfo")
 SIGNS = "|".join((r"or \(?True", "verify", *map(re.escape, (*FINDS_AUTHORITIES, *MAKES_A_CLIENT, *SETTINGS))))
 """The text of each decision has one of these."""
+NOT_OBSERVING = tuple(
+    f"clusterspec/{folder}/"
+    for folder in ("lab", "bootstrap/rebuild", "bootstrap/repository", "check/health")
+)
 MAY_DECIDE = {
-    "probes/pki/authorities.py": "it is the one place",
-    "probes/pki/tls.py": "it makes a context of the file that `trusted` returns",
-    "probes/web/http.py": "likewise a session",
-    "probes/cluster/kubeclient.py": "the API server is trusted as the kubeconfig says",
-    "probes/network/pools.py": "likewise",
-    "nightly/delivery.py": "a notification is no observation, and goes by the user's proxy and its authority",
-    "nightly/install/systemd.py": "it passes the user's variables on",
+    "clusterspec/probes/pki/authorities.py": "it is the one place",
+    "clusterspec/probes/pki/tls.py": "it makes a context of the file that `trusted` returns",
+    "clusterspec/probes/web/http.py": "likewise a session",
+    "clusterspec/probes/cluster/kubeclient.py": "the API server is trusted as the kubeconfig says",
+    "clusterspec/probes/network/pools.py": "likewise",
+    "clusterspec/nightly/delivery.py": "a notification is no observation, and uses the user's proxy and CA",
+    "clusterspec/target/identity/common.py": "it administers the identity provider, and observes nothing",
+    "clusterspec/target/proxmox.py": "it powers machines, and has a CA option of its own",
+    "clusterspec/nightly/install/systemd.py": "it passes the user's variables on",
 }
 
 
@@ -64,11 +70,7 @@ def decisions(tree: ast.AST) -> Iterator[ast.AST]:
 
 def test_only_listed_modules_choose_the_trusted_cas() -> None:
     # What builds a lab downloads from public servers, and observes no cluster.
-    observing = [
-        module
-        for module in modules(mentioning=SIGNS)
-        if module.package not in {"provisioning", "health", "repository"}
-    ]
+    observing = [module for module in modules(mentioning=SIGNS) if not module.name.startswith(NOT_OBSERVING)]
     found = {module.place(node) for module in observing for node in decisions(module.tree)}
     assert sorted(place for place in found if place.partition(":")[0] not in MAY_DECIDE) == []
     assert MAY_DECIDE.keys() <= {place.partition(":")[0] for place in found}

@@ -13,7 +13,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.redaction import shapes
+from clusterspec.core.redaction import shapes
 from tests import warm
 from tests.collection import isolation  # noqa: F401 - otherwise each in-process run would add another audit hook
 
@@ -131,9 +131,9 @@ def checkout(folder: Path, *plugins: str) -> None:
     shutil.copy(ROOT / "pyproject.toml", folder)
     every = ["tests.collection.fake_target", *plugins]
     (folder / "conftest.py").write_text(
-        "from clusterspec import plugin\n"
+        "from clusterspec.runner.loading import modules\n"
         "def pytest_addhooks(pluginmanager):\n"
-        "    plugin.register(pluginmanager, plugin.CORE_PLUGINS)\n"
+        "    modules.register(pluginmanager, modules.REQUIRED_MODULES)\n"
         f"    for name in {every!r}:\n"
         "        pluginmanager.import_plugin(name)\n"
     )

@@ -4,9 +4,9 @@ from collections.abc import Mapping
 from pathlib import Path
 from typing import Any, cast
 
-import clusterspec.faults.catalogue
-from clusterspec.faults.fault import Fault
-from clusterspec.provisioning.target import Target
+import clusterspec.lab.faults.catalogue
+from clusterspec.lab.faults.fault import Fault
+from clusterspec.target.target import Target
 
 COLD = Path("cold")
 """This file in the checkout is the fault; the specification looks at it."""
@@ -42,4 +42,4 @@ FAULT = Fault(
     must_fail=("water/kettle",),
     harmless=True,
 )
-clusterspec.faults.catalogue._iter_faults = lambda: iter((FAULT,))
+clusterspec.lab.faults.catalogue._iter_faults = lambda: iter((FAULT,))

@@ -8,18 +8,18 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.inventory import Inventory
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.events import Outcome, PhaseEvent
-from clusterspec.provisioning.provider import ProviderOptions
-from clusterspec.provisioning.target import Target
+from clusterspec.target.events import Outcome, PhaseEvent
+from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.provider import ProviderOptions
+from clusterspec.target.target import Target
 from tests.collection.isolation import OfflineVantage, restrict_to_loopback
 
 UNITS = (("00-persistent-auth", "keys"), ("01-infrastructure", "etcd"), ("02-services", "metallb"))
 
 
 class Failed(UserError):
-    """As ``provisioning.converge.ProvisioningFailed``: it knows a log."""
+    """As ``target.converge.ProvisioningFailed``: it knows a log."""
 
     log: Path
 

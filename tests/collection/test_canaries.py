@@ -37,7 +37,7 @@ def notes_suite(suite, monkeypatch):
     modules = ("sentences", "library.journey", "library.canaries", "library.http_requests")
     checkout(
         suite.root,
-        *(f"clusterspec.steps.vocabulary.{name}" for name in modules),
+        *(f"clusterspec.journeys.shared.{name}" for name in modules),
         "tests.collection.fake_notes",
     )
     suite.write("inventories/lab.toml", AUTOMATIC)

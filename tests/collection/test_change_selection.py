@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec import changes
+from clusterspec.verify import changes
 from tests.collection.conftest import FEATURE, Suite
 
 

@@ -6,7 +6,7 @@ from typing import Any
 import pytest
 
 from tests.collection.conftest import FEATURE, Suite
-from tests.unit.repository.made import SYNC, config_map, flux, resources, write
+from tests.unit.bootstrap.repository.made import SYNC, config_map, flux, resources, write
 
 DECISION = FEATURE.replace("@conformance", "@decision").replace("It is hot", "It can be read")
 STEPS = """\

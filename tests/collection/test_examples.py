@@ -5,10 +5,10 @@ import subprocess
 
 import pytest
 
-from clusterspec import paths, suites
-from clusterspec.inventory import load
-from clusterspec.provisioning.lab.variants import composition
-from clusterspec.steps.vocabulary.sentences import INVENTORY_REFERENCE, get_inventory_value
+from clusterspec.core import paths, suites
+from clusterspec.journeys.shared.sentences import INVENTORY_REFERENCE, get_inventory_value
+from clusterspec.lab.variants import composition
+from clusterspec.target.inventory import load
 
 EXAMPLES = paths.ROOT / "examples"
 FEATURES = sorted(EXAMPLES.glob("*/features/*.feature"))

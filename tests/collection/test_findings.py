@@ -5,9 +5,9 @@ import pytest
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
 IMPORTS = """\
-from clusterspec.probes.findings import Finding
+from clusterspec.testing import Finding
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.steps.vocabulary.record import no_findings
+from clusterspec.journeys.shared.record import no_findings
 
 LEAK = Finding("Kettle kitchen/old", "Leaks", "the floor is wet", "Dry it: `mop kitchen`",
     level="warning" if {warning} else "problem")
@@ -90,12 +90,12 @@ def test_only_the_features_of_named_scenarios_are_loaded(suite: Suite):
 
 
 SOURCE_IMPORTS = """\
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.finding import Finding, Found
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rules import NOT_FOUND
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.finding import Finding, Found
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rules import NOT_FOUND
 from clusterspec.probes.cluster.access import BootstrapToken
-from clusterspec.steps.vocabulary.record import no_findings
+from clusterspec.journeys.shared.record import no_findings
 
 MISSING = Finding.of(NOT_FOUND, Ref("Secret", "a", "b"), "it does not exist")
 """

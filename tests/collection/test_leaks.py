@@ -17,13 +17,13 @@ from urllib.parse import unquote_to_bytes
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import store
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.record import store
 from tests.collection.conftest import FEATURE, Suite
-from tests.unit.provisioning.kubeconfigs import TOKEN, echoing, written
 from tests.unit.reports.made import picture
+from tests.unit.target.kubeconfig_files import TOKEN, echoing, written
 
-SMALL = Path(__file__).parents[1] / "unit/inventory/good/minimal.toml"
+SMALL = Path(__file__).parents[1] / "unit/target/inventory/good/minimal.toml"
 
 KNOWN = {
     "password": "Plain-canary/pass+word=17&ä",
@@ -54,7 +54,7 @@ from urllib.parse import quote, quote_plus
 import pytest
 from pytest_bdd import given, parsers, scenarios, then, when
 
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.secret import Secret
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.outcomes import CannotObserve, Malformed
 
@@ -422,8 +422,9 @@ def test_a_file_that_still_holds_a_secret_is_not_written_and_the_run_is_red(suit
         "steps/water/conftest.py",
         f"""\
         import pytest
-        from clusterspec.provisioning.secret import Secret
-        from clusterspec.reports import html, publish
+        from clusterspec.target.secret import Secret
+        from clusterspec.reports import publish
+        from clusterspec.reports.pages import html
 
         KEPT = Secret("canary", {KNOWN["token"]!r})
 

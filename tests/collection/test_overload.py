@@ -4,9 +4,9 @@ from tests.collection.conftest import Suite
 from tests.collection.test_verdicts import feature, then
 
 IMPORTS = """
-from clusterspec.findings.blame import blaming
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rules import NOT_READY
+from clusterspec.core.findings.blame import blaming
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rules import NOT_READY
 from clusterspec.probes.waiting import Timeouts
 from tests.unit.probes.busy_host import host
 """

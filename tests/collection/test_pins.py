@@ -241,7 +241,7 @@ def test_known_failure_is_tolerated_only_while_it_fails_with_its_incident(
     pots.pin(f"{KETTLE}: run", f"{POT}: run", "water-leak-3: known-failure a-leak")
     assert pots.run().ret == 1
     monkeypatch.setattr(
-        "clusterspec.runner.causes.assign_causes",
+        "clusterspec.runner.evidence.causes.assign_causes",
         lambda red, *_: dataclasses.replace(red, causes=("a-leak",)),
     )
     result = pots.run()

@@ -9,9 +9,9 @@ from typing import Any
 
 import pytest
 
-from clusterspec.health.scenarios.definitions import SCENARIOS
+from clusterspec.check.health.scenarios.definitions import SCENARIOS
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.reports import store
+from clusterspec.reports.record import store
 from tests.collection.conftest import FEATURE, INVENTORY, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
@@ -118,7 +118,7 @@ def test_invalid_option_is_a_usage_error_before_anything_starts(
 
 
 REFUSING = """
-from clusterspec.faults import injection
+from clusterspec.lab.faults import injection
 
 
 def refuse(*_, **__):
@@ -288,9 +288,11 @@ def test_snapshot_scenarios_run_consecutively_on_one_worker(suite: Suite) -> Non
 
 def test_the_record_has_the_permissions_that_each_scenario_needed(suite: Suite) -> None:
     """Also with workers, and without those of what happened between two scenarios."""
-    record_permissions = "from clusterspec.probes.cluster.rights import Right, need\n" + STEPS
+    record_permissions = "from clusterspec.probes.cluster.rights import Right, record_permissions\n" + STEPS
     for name in ("pods", "nodes"):
-        steps = record_permissions.replace("return {", f'need(Right("list", "{name}"))\n    return {{')
+        steps = record_permissions.replace(
+            "return {", f'record_permissions(Right("list", "{name}"))\n    return {{'
+        )
         suite.add(f"water/{name}", profile("conformance", name), steps)
     suite.add("water/red", profile("conformance", "red"), STEPS.replace("> 90", "> 900"))
     for arguments in ((), ("-n", "2")):

@@ -5,13 +5,13 @@ import json
 import pytest
 
 from bench import durations
-from clusterspec.provisioning.terminal import reference
+from clusterspec.target.progress import reference
 from tests.collection.conftest import FEATURE, STEPS
 
 LATE = """\
-    from clusterspec.provisioning.secret import Secret
-    from clusterspec.runner.progress import note
-    note(pytestconfig, "it has read hunter2-hunter2")
+    from clusterspec.target.secret import Secret
+    from clusterspec.runner.display.progress import log_detail
+    log_detail(pytestconfig, "it has read hunter2-hunter2")
     Secret("late", "hunter2-hunter2")
     assert kettle["degrees"] > 900, "[red]cold[/red] \\x1b[2J hunter2-hunter2"
 """
@@ -51,7 +51,7 @@ def test_a_first_run_uses_the_shipped_durations_and_can_update_them(suite, monke
     file, load = suite.root / "reference.json", reference.load
     monkeypatch.setattr(reference, "load", lambda: shipped)
     monkeypatch.setattr(reference, "FILE", file)
-    monkeypatch.setattr("clusterspec.provisioning.terminal.display._MIN_OBSERVED_SECONDS", 0.0)
+    monkeypatch.setattr("clusterspec.target.progress.display._MIN_OBSERVED_SECONDS", 0.0)
     suite.add("water/kettle")
     # Durations of other scenarios, as a check of a repository leaves them, must not be taken for all.
     suite.write("cache/clusterspec/durations/fake.json", json.dumps({"decision-one": 0.1}))

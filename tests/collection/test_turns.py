@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from clusterspec.runner.durations import BUILD
+from clusterspec.runner.scheduling.durations import BUILD
 from tests.collection.conftest import FEATURE as KETTLE
 from tests.collection.conftest import Suite
 
@@ -51,11 +51,11 @@ import os
 import pytest
 from pytest_bdd import parsers, scenarios, then, when
 
-from clusterspec.probes.waiting import Patience
+from clusterspec.probes.waiting import Timeouts
 
 scenarios("water/kettle.feature")
 
-SHORT = Patience(within=0.1, every=0.05, hold=0.05)
+SHORT = Timeouts(within=0.1, every=0.05, hold=0.05)
 
 
 @pytest.fixture
@@ -148,7 +148,7 @@ def test_unknown_touches_tag_is_refused(suite: Suite) -> None:
 def test_saved_durations_order_and_estimate_the_next_run(
     suite: Suite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("clusterspec.provisioning.terminal.display._MIN_OBSERVED_SECONDS", 0.0)
+    monkeypatch.setattr("clusterspec.target.progress.display._MIN_OBSERVED_SECONDS", 0.0)
     for name in "abc":
         suite.add(f"water/{name}", KETTLE.replace("It is hot", f"{name} is hot"))
     first = suite.run("-v")

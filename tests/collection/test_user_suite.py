@@ -5,7 +5,7 @@ from contextlib import nullcontext
 
 import pytest
 
-from clusterspec import suites
+from clusterspec.core import suites
 from clusterspec.runner import options
 from tests.collection.conftest import FEATURE, STEPS, Suite, with_ids
 from tests.collection.test_runs import EXISTING

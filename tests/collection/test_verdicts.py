@@ -6,7 +6,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec.diagnosis.snapshot import load_category_modules
+from clusterspec.check.diagnosis.snapshot import load_category_modules
 from tests.collection.conftest import FEATURE, STEPS, Suite
 
 HOT = 'assert kettle["degrees"] > 90'
@@ -14,7 +14,7 @@ KETTLE = 'return {"degrees": 100}'
 UNSEEN = 'raise CannotObserve("the kettle", "the kitchen", "it is dark")'
 WAIT = 'eventually(lambda: 20, lambda seen: seen > 90, expected="hot water", timeouts="quick")'
 MESS = '@pytest.fixture\ndef mess(target):\n    yield\n    raise OSError("stuck")\n\n\n'
-IMPORTS = "import pytest\nfrom probes.outcomes import CannotObserve\n"
+IMPORTS = "import pytest\nfrom clusterspec.probes.outcomes import CannotObserve\n"
 
 
 @dataclass(frozen=True)
@@ -224,7 +224,7 @@ def test_evidence_for_a_failed_scenario_is_recorded(suite: Suite) -> None:
 def test_scenarios_that_fail_together_share_their_evidence(
     suite: Suite, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("clusterspec.reports.attachments.INLINE_LIMIT", 0)
+    monkeypatch.setattr("clusterspec.reports.record.attachments.INLINE_LIMIT", 0)
     for name in ("is_otherwise", "is_not_seen"):
         suite.add(f"ends/{name}", feature(name, "@conformance"), IMPORTS + ENDS[name].steps)
     suite.run()

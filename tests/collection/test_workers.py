@@ -193,8 +193,8 @@ from clusterspec.probes.pki import authorities
 @then("the CA outlives another worker")
 def read_bundle(eventually):
     assert eventually(lambda: list(Path().glob("exited-*")), bool, expected="an exit", timeouts="workload")
-    assert Path("inventories/private.pem").read_text() in authorities.trusted().read_text()
-    Path("bundle").write_text(str(authorities.trusted()))
+    assert Path("inventories/private.pem").read_text() in authorities.trusted_ca_file().read_text()
+    Path("bundle").write_text(str(authorities.trusted_ca_file()))
 
 
 @pytest.fixture(autouse=True)

@@ -1,6 +1,6 @@
 """What people do with Argo CD, and what `verify` and `check` must say of it.
 
-tests/products/test_argocd.py lets each story happen.
+tests/products/gitops/test_argocd.py lets each story happen.
 tests/integration/verify/test_argo.py asks the same of its recording.
 A story gets its world, and the namespace for its objects.
 """

@@ -1,4 +1,4 @@
-"""Commits for Flux, each with its right verdict. tests/products/test_flux.py plays them, and a quick test replays them.
+"""Commits for Flux, each with its right verdict. The variant `flux` plays them, and a quick test replays them.
 
 Every interval is an hour, so nothing happens but what a step says. An application is a ConfigMap with the key `says`.
 """
@@ -12,7 +12,7 @@ SOURCE = "source.toolkit.fluxcd.io/v1"
 
 @dataclass(frozen=True)
 class Step:
-    """files: are committed and pushed; None deletes one. does: methods of tests/products/flux.py, with arguments.
+    """files: are committed and pushed; None deletes one. does: methods of products/gitops/flux.py, with arguments.
 
     says: is part of the verdict's reason. witness: a ConfigMap and what it says once the commit is applied, or None if
     it is then gone; that must hold exactly for a green step. waits: the verdict comes when the time has run out.

@@ -16,14 +16,14 @@ import pytest
 
 from bench.corpus import recording
 from bench.corpus.replay import RecordedApi
-from clusterspec import health
-from clusterspec.health.fields import WORKLOAD_KINDS, get_pod_template, is_ready
-from clusterspec.health.scenarios import coverage
-from clusterspec.kube.objects import ref_of
+from clusterspec.check import health
+from clusterspec.check.health.fields import WORKLOAD_KINDS, get_pod_template, is_ready
+from clusterspec.check.health.scenarios import coverage
+from clusterspec.core.kube.objects import ref_of
 from tests.apiserver.objects import waiting
 from tests.apiserver.site import Site
-from tests.unit.health import examples
-from tests.unit.health.recordings import COLOURS, colour
+from tests.unit.check.health import examples
+from tests.unit.check.health.recordings import COLOURS, colour
 
 SAMPLES = sorted(Path(__file__).with_name("samples").iterdir())
 RECORDINGS = [recording.HEALTHY / f"programs-rollout{recording.SUFFIX}"]

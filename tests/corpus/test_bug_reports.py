@@ -8,9 +8,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from clusterspec import health
+from clusterspec.check import health
 from clusterspec.cli import main
-from tests.unit.health.verdicts import causes, only_cause
+from tests.unit.check.health.verdicts import causes, only_cause
 
 REPORTS = Path(__file__).with_name("bug_reports")
 EXPECTED = tomllib.loads((REPORTS / "expected.toml").read_text())

@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import health
+from clusterspec.check import health
 
 CAUSES = {
     "red-selector-beside-tainted-control-plane": (

@@ -7,11 +7,11 @@ from pathlib import Path
 import pytest
 import yaml
 
-from clusterspec import health
-from clusterspec.health.logs.sources import Run
-from clusterspec.health.snapshots import files, object_kinds
-from clusterspec.kube.objects import ref_of
-from tests.unit.health.verdicts import causes, names, only_cause
+from clusterspec.check import health
+from clusterspec.check.health.logs.sources import Run
+from clusterspec.check.health.snapshots import files, object_kinds
+from clusterspec.core.kube.objects import ref_of
+from tests.unit.check.health.verdicts import causes, names, only_cause
 
 SAMPLES = Path(__file__).with_name("samples")
 NOW = datetime(2030, 3, 10, 12, tzinfo=UTC)

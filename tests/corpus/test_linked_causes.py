@@ -7,9 +7,9 @@ from pathlib import Path
 import pytest
 import yaml
 
-from clusterspec import health
+from clusterspec.check import health
 from clusterspec.cli import main
-from tests.unit.health.verdicts import causes, names, only_cause
+from tests.unit.check.health.verdicts import causes, names, only_cause
 
 REPORTS = Path(__file__).with_name("bug_reports")
 DNS = "cluster-dns-cannot-reach-its-upstream"

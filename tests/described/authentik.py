@@ -4,6 +4,7 @@ import json
 from contextlib import nullcontext
 from types import SimpleNamespace
 
+from clusterspec.check.drift import products
 from clusterspec.probes.browser.providers import authentik as pages
 from clusterspec.probes.oidc import authentik as login
 from clusterspec.probes.oidc.signin import REASON_CREDENTIALS, REASON_FORBIDDEN
@@ -11,9 +12,9 @@ from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.settings import providers as settings
 from clusterspec.probes.strangers import providers as strangers
 from clusterspec.probes.strangers.visitor import Visitor
-from clusterspec.provisioning.identity import authentik as administration
-from clusterspec.provisioning.identity.common import Person
-from clusterspec.resources import people, products
+from clusterspec.target.identity import authentik as administration
+from clusterspec.target.identity.common import Person
+from clusterspec.target.resources import people
 from tests.described.traffic import ACCESS, HERE, HOST, ORIGIN
 from tests.recorded import Answer, answers
 

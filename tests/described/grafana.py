@@ -1,10 +1,10 @@
 """Every request to Grafana."""
 
-from clusterspec.applications import grafana
-from clusterspec.applications.grafana import api, audit, pages
 from clusterspec.probes.observability import grafana as dashboards
 from clusterspec.probes.observability import strangers
 from clusterspec.probes.observability.servers import Server
+from clusterspec.probes.products import grafana
+from clusterspec.probes.products.grafana import api, audit, pages
 from tests.described.applications import sign_in_and_remove, visit
 from tests.described.traffic import ADMINISTRATION, HERE, ORIGIN
 from tests.recorded import Answer, answers

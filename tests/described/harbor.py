@@ -2,12 +2,12 @@
 
 from unittest import mock
 
-from clusterspec.applications import harbor
-from clusterspec.applications.harbor import api, audit, pages
+from clusterspec.probes.products import harbor
+from clusterspec.probes.products.harbor import api, audit, pages
 from clusterspec.probes.workloads import registry
-from clusterspec.regressions import apis
-from clusterspec.resources import images
-from clusterspec.resources.run import RunIdentity
+from clusterspec.target.resources import images
+from clusterspec.target.resources.run import RunIdentity
+from clusterspec.verify.regressions import apis
 from tests.described.applications import sign_in_and_remove, visit
 from tests.described.traffic import ACCESS, ADMINISTRATION, HERE, ORIGIN
 from tests.recorded import Answer, answers

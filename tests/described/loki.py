@@ -1,10 +1,10 @@
 """Every request to Loki, as a tenant, and with a limit that makes the probe read several pages."""
 
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes.observability import grafana, logs, retention, strangers
 from clusterspec.probes.observability.retention import DAY, HOUR
 from clusterspec.probes.observability.servers import Server
-from clusterspec.resources import canaries
+from clusterspec.target.resources import canaries
 from tests.described.traffic import HERE, ORIGIN
 from tests.recorded import Answer
 from tests.unit.probes.monitors import loki

@@ -24,12 +24,12 @@ from urllib.parse import parse_qsl, urljoin, urlsplit
 
 import yaml
 
-from clusterspec import jsonobjects
+from clusterspec.core import jsonobjects
 from clusterspec.probes.oidc.relying_party import Access
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web import http
-from clusterspec.provisioning.secret import Secret
-from clusterspec.resources.accounts import _Administration
+from clusterspec.target.resources.accounts import _Administration
+from clusterspec.target.secret import Secret
 from tests import recorded
 from tests.described.facts import Description
 from tests.recorded import Answer

@@ -1,7 +1,7 @@
 """Runs tests as somebody else would: in another place, zone and locale, on another day, and not as root.
 
 libfaketime does not shift the clock of files, Chromium or programs in Go, so tests/apiserver cannot run here. Code that
-computes with dates has a test in tests/unit/dates.
+computes with dates has a test in tests/unit/core/dates.
 """
 
 import argparse
@@ -19,7 +19,7 @@ import venv
 from datetime import UTC, date, datetime
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import tools
+from clusterspec.lab.artifacts import tools
 from tests.architecture.code import copy_files, tracked
 
 HERE = Path(__file__).parent

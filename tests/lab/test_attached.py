@@ -6,8 +6,8 @@ import tempfile
 from collections.abc import Collection
 from pathlib import Path
 
-from clusterspec.fixtures import pins
-from clusterspec.reports.pins import RUN
+from clusterspec.reports.evaluation.pins import RUN
+from clusterspec.runner.collection import pins
 from tests.shared_lab import INVENTORY, ROOT, Kept, Outcome, outcome
 
 PINS = pins.parse(INVENTORY.with_suffix(pins.SUFFIX).read_text(encoding="utf-8"))

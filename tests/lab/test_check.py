@@ -5,7 +5,7 @@ import sys
 
 import pytest
 
-from clusterspec.inventory import load
+from clusterspec.target.inventory import load
 from tests.shared_lab import ROOT
 
 # The workstation is only a network namespace, so it has the resolver of this machine.

@@ -10,12 +10,12 @@ import tomli_w
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.workloads.workload_images import image_of
-from clusterspec.resources import objects
+from clusterspec.target.resources import objects
 from tests.shared_lab import ROOT
 from tests.step_cases import run_cases
 
 (EXAMPLE_STEPS,) = re.findall(
-    r"```python\n(.*?)```", (ROOT / "docs/infrastructure-steps.md").read_text(), re.DOTALL
+    r"```python\n(.*?)```", (ROOT / "docs/journeys/infrastructure-steps.md").read_text(), re.DOTALL
 )
 NAMESPACE = f"library-steps-{secrets.token_hex(3)}"
 NOW = "within 0 seconds"

@@ -18,11 +18,11 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.lab.lab import LABS_DIR
 from clusterspec.probes import kubernetes
 from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts, eventually
-from clusterspec.provisioning.lab.lab import LABS_DIR
 from tests import shared_lab as labs
 from tests.shared_lab import Kept
 

@@ -10,13 +10,13 @@ import pytest
 import tomli_w
 import yaml
 
-from clusterspec.fixtures import pins
-from clusterspec.inventory import load
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.units.layer_01_infrastructure.apiserver import AUDIT_LOG
 from clusterspec.probes.vantage import Completed
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.units.layer_01_infrastructure.apiserver import AUDIT_LOG
-from clusterspec.provisioning.target import Target
-from clusterspec.rbac import SERVICE_ACCOUNT
+from clusterspec.reports.rbac import SERVICE_ACCOUNT
+from clusterspec.runner.collection import pins
+from clusterspec.target.inventory import load
+from clusterspec.target.target import Target
 from tests.shared_lab import INVENTORY, ROOT, Kept
 
 MANIFEST = ROOT / "deploy/rbac/readonly.yaml"

@@ -2,12 +2,12 @@
 
 import pytest
 
-from clusterspec.inventory import load
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning import events
-from clusterspec.provisioning.lab.provider import LabProvider
-from clusterspec.provisioning.provider import ProviderOptions
-from clusterspec.provisioning.rebuild.journal import COMPLETE_ENTRY, Journal
+from clusterspec.lab.provider import LabProvider
+from clusterspec.target import events
+from clusterspec.target.inventory import load
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.provider import ProviderOptions
+from clusterspec.target.rebuild_journal import COMPLETE_ENTRY, Journal
 from tests import shared_lab as labs
 from tests.shared_lab import Kept
 

@@ -7,12 +7,13 @@ import tempfile
 from functools import cache
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import build, conda, mirrors, pins, source, toolchain
-from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.pins import GoModule
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.lab.artifacts.toolchain import Go
+from clusterspec.lab.artifacts import build, mirrors, pins, source, toolchain
+from clusterspec.lab.artifacts.pins import GoModule
+from clusterspec.lab.artifacts.toolchain import Go
+from clusterspec.target.programs import conda
+from clusterspec.target.programs.cache import default_root
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 
 HERE = Path(__file__).parent
 

@@ -28,7 +28,7 @@ def _kept_labs() -> Iterator[ExitStack]:
 @pytest.fixture(scope="module")
 def backups_lab(request: pytest.FixtureRequest, _kept_labs: ExitStack) -> Iterator[None]:
     """The lab of the variant `backups`, from the first file that uses it to the last."""
-    from tests.products.backups_lab import LAB  # noqa: PLC0415 - it loads the catalogue of faults
+    from tests.products.backups.backups_lab import LAB  # noqa: PLC0415 - it loads the catalogue of faults
 
     files = [item.path for item in request.session.items if "backups_lab" in item.fixturenames]
     if request.path == files[0]:

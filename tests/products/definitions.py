@@ -1,6 +1,6 @@
 """Waiting for CustomResourceDefinitions. `kubectl wait` fails on a new one, whose conditions are null."""
 
-from clusterspec.kube.conditions import get_condition
+from clusterspec.core.kube.conditions import get_condition
 from clusterspec.probes.waiting import Timeouts, eventually
 
 

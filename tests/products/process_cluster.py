@@ -17,7 +17,7 @@ PID = SITE / "cluster/pid"
 
 def serve():
     from tests.controllers import flux_stories  # noqa: PLC0415 - `down` needs none of it
-    from tests.products import flux  # noqa: PLC0415
+    from tests.products.gitops import flux  # noqa: PLC0415
 
     with flux.running(PID.parent) as running:
         server = running.server

@@ -12,8 +12,8 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.provisioning.image import build
-from clusterspec.provisioning.image.layers import RESULTS
+from clusterspec.lab.nightly_image import build
+from clusterspec.lab.nightly_image.layers import RESULTS
 from tests.architecture.code import ROOT
 from tests.products.test_image import Pods
 

@@ -7,11 +7,11 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.inventory import load, roadmap
-from clusterspec.provisioning.lab.variants import composition
-from clusterspec.suites import matches_selector
+from clusterspec.core.suites import matches_selector
+from clusterspec.lab.variants import composition
+from clusterspec.target.inventory import load, roadmap
 from tests.products.variant import VariantLab, red, unnamed
-from tests.unit.faults.test_catalogue import SCENARIOS
+from tests.unit.lab.faults.test_catalogue import SCENARIOS
 
 LAB = VariantLab("backlog")
 WORDS = load(composition.compose_inventory(["backlog"])).cluster.built

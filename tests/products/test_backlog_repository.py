@@ -13,12 +13,13 @@ from pathlib import Path
 import pytest
 import tomli_w
 
-from clusterspec.faults.catalogue import backlog_operations as faults
-from clusterspec.provisioning.lab.artifacts import conda, pins
-from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.lab.variants import composition
+from clusterspec.lab.artifacts import pins
+from clusterspec.lab.faults.catalogue import backlog_operations as faults
+from clusterspec.lab.variants import composition
+from clusterspec.target.programs import conda
+from clusterspec.target.programs.cache import default_root
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 from tests import warm
 from tests.apiserver.server import started
 

@@ -10,13 +10,14 @@ from typing import Any
 
 import pytest
 
-from clusterspec import paths
-from clusterspec.provisioning.image import layers
-from clusterspec.provisioning.lab import preconditions
-from clusterspec.provisioning.lab.artifacts import build, cache, debian, pins
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.lab.images import definitions, layout, seed
-from clusterspec.provisioning.lab.images.staging import ImageSources
+from clusterspec.core import paths
+from clusterspec.lab import preconditions
+from clusterspec.lab.artifacts import build, debian, pins
+from clusterspec.lab.images import definitions, layout, seed
+from clusterspec.lab.images.staging import ImageSources
+from clusterspec.lab.nightly_image import layers
+from clusterspec.target.programs import cache
+from clusterspec.target.programs.progress import Task, silent
 from tests.products.container import workstation
 from tests.products.guest import qemu
 
@@ -37,7 +38,7 @@ iptables --list-rules; ip -brief link; ls /sys/fs/cgroup | grep clusterspec; cat
 # The host has just verified the cache. Hashing its gigabytes again under emulation would take a quarter of an hour.
 MARK_CACHE_VERIFIED = """
 import json, pathlib, sys
-from clusterspec.provisioning.lab.artifacts import cache
+from clusterspec.target.programs import cache
 for manifest in pathlib.Path(sys.argv[1]).glob("*/artifacts/*/manifest.json"):
     entry = manifest.parent
     stamp = entry.parent / ".locks" / f"{entry.name}.verified"
@@ -51,7 +52,7 @@ echo +cpu +cpuset +io +memory +pids >/sys/fs/cgroup/cgroup.subtree_control
 mkdir /sys/fs/cgroup/engine
 cd /mnt/checkout
 {
-    sleep infinity | unshare --net sh provisioning/lab/scripts/power_on.sh /proc/self/ns/net \\
+    sleep infinity | unshare --net sh clusterspec/lab/scripts/power_on.sh /proc/self/ns/net \\
         "$PWD/tests/products/throwaway/engine.sh" "$0" /sys/fs/cgroup/engine &
 } >/dev/ttyS0 2>&1
 timeout 60 sh -c 'until [ -S "$0" ]; do sleep 1; done' "$0/socket/docker.sock"
@@ -132,7 +133,6 @@ def guest(request: pytest.FixtureRequest, tmp_path_factory: pytest.TempPathFacto
             "compileall",
             "-qq",
             "clusterspec",
-            "provisioning",
         ]
         subprocess.run(compiler, cwd=paths.ROOT, check=False)
         folders = {

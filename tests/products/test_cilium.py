@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.lab import machine
+from clusterspec.lab.variants.cilium import release
 from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab import machine
-from clusterspec.provisioning.lab.variants.cilium import release
 from tests.products.variant import VariantLab, red, unnamed
-from tests.unit.faults.test_catalogue import TARGET
+from tests.unit.lab.faults.test_catalogue import TARGET
 
 LAB = VariantLab("cilium")
 from_nothing = pytest.mark.skipif(LAB.kept, reason="it compares the kernel with that before the build")

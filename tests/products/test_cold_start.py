@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.faults.kinds.secrets import trigger_secret_sync
+from clusterspec.lab.faults.kinds.secrets import trigger_secret_sync
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.reports import store
-from clusterspec.reports.model import Verdict
+from clusterspec.reports.record import store
+from clusterspec.reports.record.model import Verdict
 from tests import shared_lab as labs
 from tests.proof import choosing
 from tests.proof.test_matrix import BY_COLD_START, FAULTS

@@ -14,7 +14,7 @@ from contextlib import contextmanager
 
 import pytest
 
-from clusterspec import paths
+from clusterspec.core import paths
 from tests.products.container.workstation import USER, VOLUME, Workstation, start_workstation
 
 ONE_SCENARIO = "OPTIONS=--scenario=axfr-complete"

@@ -9,7 +9,7 @@ from zoneinfo import ZoneInfo
 
 import pytest
 
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes.observability import dispatch, firing, flows, notifications, prometheus, series
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import collect_findings

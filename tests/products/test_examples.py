@@ -13,17 +13,22 @@ import pytest
 import tomli_w
 
 from bench.examples import EXAMPLES, LAB_APPLICATIONS, ExampleSuite
-from clusterspec import suites
-from clusterspec.faults import injection, journal, symptoms, target_access
-from clusterspec.faults.catalogue import discover
-from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds.base import Change
-from clusterspec.faults.kinds.kubernetes import ObjectChanged, collection_path, scale_to_zero, workload_path
-from clusterspec.faults.kinds.patches import TextReplaced
+from clusterspec.core import suites
+from clusterspec.lab.faults import injection, journal, symptoms, target_access
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.lab.faults.fault import Fault
+from clusterspec.lab.faults.kinds.base import Change
+from clusterspec.lab.faults.kinds.kubernetes import (
+    ObjectChanged,
+    collection_path,
+    scale_to_zero,
+    workload_path,
+)
+from clusterspec.lab.faults.kinds.patches import TextReplaced
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.units.layer_02_services import vault_api
 from clusterspec.probes import kubernetes
 from clusterspec.probes.waiting import eventually
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.units.layer_02_services import vault_api
 from tests import shared_lab as labs
 
 REPETITIONS = 20

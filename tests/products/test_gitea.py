@@ -6,12 +6,12 @@ from collections.abc import Iterator
 
 import pytest
 
-from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.probes.browser.session import Browser, Visitor
 from clusterspec.probes.browser.site import Site
 from clusterspec.probes.oidc.relying_party import Access, Account
+from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.secret import Secret
 from tests.ports import free_port
 from tests.products import built
 from tests.products.conftest import certificate, running

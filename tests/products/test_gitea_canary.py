@@ -8,14 +8,14 @@ from contextlib import contextmanager
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from clusterspec.applications.session import Session
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
+from clusterspec.lab.units.first_repository import ensure_repository
 from clusterspec.probes.oidc.relying_party import Access, basic_auth_header
+from clusterspec.probes.products.session import Session
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import conda
-from clusterspec.provisioning.lab.units._first_repository import ensure_repository
-from clusterspec.provisioning.secret import Secret
-from clusterspec.resources.canaries import GiteaRepository
+from clusterspec.target.programs import conda
+from clusterspec.target.resources.canaries import GiteaRepository
+from clusterspec.target.secret import Secret
 from tests.ports import free_port
 from tests.products.conftest import certificate, running
 from tests.products.test_gitea import HOST, PASSWORD, SETTINGS, _listens

@@ -9,14 +9,15 @@ from contextlib import contextmanager
 from operator import not_
 from pathlib import Path
 
-from clusterspec.faults import target_access
+from clusterspec.lab.artifacts import pins, toolchain
+from clusterspec.lab.artifacts.source import download_source
+from clusterspec.lab.faults import target_access
+from clusterspec.lab.units import kustomization, publishing
+from clusterspec.lab.units.layer_01_infrastructure import git_server
+from clusterspec.lab.variants.gateway import gateways
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import cache, pins, toolchain
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.source import download_source
-from clusterspec.provisioning.lab.units import kustomization, publishing
-from clusterspec.provisioning.lab.units.layer_01_infrastructure import git_server
-from clusterspec.provisioning.lab.variants.gateway import gateways
+from clusterspec.target.programs import cache
+from clusterspec.target.programs.cache_layout import CacheLayout
 from tests import shared_lab as labs
 from tests.products.variant import red
 

@@ -13,16 +13,16 @@ from typing import Any
 import pytest
 import requests
 
-from clusterspec.preflight.required_programs import REQUIRED_PROGRAMS
+from clusterspec.lab.artifacts import system, tools
+from clusterspec.lab.nightly_image import build
+from clusterspec.lab.nightly_image.build import TAG, BuiltImage
+from clusterspec.lab.nightly_image.layers import RESULTS, USER
+from clusterspec.nightly.preflight.required_programs import REQUIRED_PROGRAMS
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.image import build
-from clusterspec.provisioning.image.build import TAG, BuiltImage
-from clusterspec.provisioning.image.layers import RESULTS, USER
-from clusterspec.provisioning.lab.artifacts import system, tools
 from tests.architecture.code import ROOT
 from tests.ports import free_port
 from tests.products.conftest import certificate, running
-from tests.products.test_nightly_timer import KUBECONFIG, inventory
+from tests.products.nightly.test_nightly_timer import KUBECONFIG, inventory
 from tests.unit.probes.servers import Authority
 
 ANY_USER = 1_000_660_000

@@ -56,5 +56,7 @@ def test_install_with_the_extras_provides_the_lab_and_repository_checks(user):
     plan = user.clusterspec("lab", "plan")
     assert plan.returncode == 0, plan.stderr
     assert plan.stdout == run(sys.executable, "-m", "clusterspec", "lab", "plan", cwd=ROOT)
-    decided = user.clusterspec("decisions", next(user.venv.glob("lib/*/site-packages/clusterspec/platform")))
+    decided = user.clusterspec(
+        "decisions", next(user.venv.glob("lib/*/site-packages/clusterspec/provisioning"))
+    )
     assert decided.returncode == 0, decided.stdout + decided.stderr

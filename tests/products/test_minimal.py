@@ -5,7 +5,7 @@ The reports are in reports/out/proof/minimal.
 
 import pytest
 
-from clusterspec.faults.catalogue import discover
+from clusterspec.lab.faults.catalogue import discover
 from tests.products.variant import VariantLab, red, unnamed
 
 LAB = VariantLab("minimal", anew=True, cluster="minimal-lab")

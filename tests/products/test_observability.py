@@ -11,7 +11,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 import pytest
 import yaml
 
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes.observability import (
     alertmanager,
     deliveries,
@@ -252,7 +252,9 @@ def chain(folder, url):
         "group_interval": "1s",
     }
     hooks = [{"name": "null"}, {"name": "test", "webhook_configs": [{"url": url}]}]
-    (text,) = yaml.safe_load((ROOT / "platform/k8s/monitoring-stack/rules.yaml").read_text())["data"].values()
+    (text,) = yaml.safe_load((ROOT / "provisioning/k8s/monitoring-stack/rules.yaml").read_text())[
+        "data"
+    ].values()
     groups = [
         *yaml.safe_load(text)["groups"],
         {"name": "pod", "rules": [alert("Failing", severity="warning", **OWN)]},

@@ -5,7 +5,7 @@ import os
 import subprocess
 import sys
 
-from clusterspec.provisioning.lab.artifacts import pins
+from clusterspec.lab.artifacts import pins
 from tests import shared_lab as labs
 
 

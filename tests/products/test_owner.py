@@ -7,7 +7,7 @@ import json
 
 import pytest
 
-from clusterspec.provisioning.lab import variants
+from clusterspec.lab import variants
 from tests.products.variant import VariantLab, red
 
 LAB = VariantLab("owner", anew=True)

@@ -8,9 +8,9 @@ import time
 from collections.abc import Callable
 from pathlib import Path
 
-from clusterspec.provisioning.lab.layers import rehearsal
-from clusterspec.provisioning.lab.layers.rehearsal import Rehearsal
-from clusterspec.provisioning.rebuild.journal import COMPLETE_ENTRY
+from clusterspec.lab.layers import rehearsal
+from clusterspec.lab.layers.rehearsal import Rehearsal
+from clusterspec.target.rebuild_journal import COMPLETE_ENTRY
 from tests import shared_lab as labs
 from tests.lab.test_kill import SEED
 from tests.lab.test_rehearsal import provider

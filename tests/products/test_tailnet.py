@@ -7,11 +7,11 @@ import subprocess
 
 import pytest
 
-from clusterspec.inventory.tailnet import HEADSCALE_API_CREDENTIAL
-from clusterspec.provisioning.lab import network, topology
-from clusterspec.provisioning.lab.variants.tailnet import control
+from clusterspec.lab import network, topology
+from clusterspec.lab.variants.tailnet import control
+from clusterspec.target.inventory.tailnet import HEADSCALE_API_CREDENTIAL
 from tests.products.variant import VariantLab, red, unnamed
-from tests.unit.faults.test_catalogue import SCENARIOS, TARGET
+from tests.unit.lab.faults.test_catalogue import SCENARIOS, TARGET
 
 LAB = VariantLab("tailnet")
 OWN = {str(name) for name in SCENARIOS if name.feature.startswith("networking/tailnet")}

@@ -8,7 +8,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory import Node
+from clusterspec.lab import network
 from clusterspec.probes.network import namespaces
 from clusterspec.probes.nodes import talos, talos_api
 from clusterspec.probes.nodes.node import list_services, shell_host
@@ -16,7 +16,7 @@ from clusterspec.probes.nodes.supervised import ServiceState
 from clusterspec.probes.nodes.system import TalosSystem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab import network
+from clusterspec.target.inventory import Node
 from tests.apiserver.server import started
 from tests.products import built
 from tests.products.talos import node, suite

@@ -15,15 +15,16 @@ from threading import Thread
 
 import pytest
 
+from clusterspec.lab.artifacts import build, pins, unpacked
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import build, cache, conda, pins, unpacked
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.rebuild import watch
-from clusterspec.provisioning.rebuild.journal import Journal
+from clusterspec.target import watched_commands
+from clusterspec.target.programs import cache, conda
+from clusterspec.target.programs.progress import Task, silent
+from clusterspec.target.rebuild_journal import Journal
 from tests import warm
 from tests.ports import free_port
-from tests.products import flux
 from tests.products.conftest import running
+from tests.products.gitops import flux
 
 SECRET = "correct-horse"
 SOON = Timeouts(within=600.0, every=0.2)
@@ -143,7 +144,7 @@ def _until(condition):
 
 def _cut_the_power(group):
     os.killpg(group, signal.SIGKILL)
-    _until(lambda: not watch.is_group_running(group))
+    _until(lambda: not watched_commands.is_group_running(group))
 
 
 def _onward(said):

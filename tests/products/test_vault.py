@@ -10,11 +10,11 @@ from typing import Any
 
 import pytest
 
-from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes.capacity import credentials
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.oidc.relying_party import Access, Account
+from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.recovery import unseal
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
@@ -24,8 +24,8 @@ from clusterspec.probes.settings.recorded import find_drift
 from clusterspec.probes.strangers.vault import find_open_access
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.secret import Secret
-from clusterspec.resources import drills
+from clusterspec.target.resources import drills
+from clusterspec.target.secret import Secret
 from tests.ports import free_port
 from tests.products import built
 from tests.products.conftest import certificate, running

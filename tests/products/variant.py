@@ -9,13 +9,13 @@ import sys
 from contextlib import contextmanager
 from fnmatch import fnmatchcase
 
-from clusterspec.faults.catalogue import discover
-from clusterspec.faults.placeholders import expand_text
-from clusterspec.provisioning.lab import machine
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.provider import lab_name
+from clusterspec.lab import machine
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.lab.faults.placeholders import expand_text
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.provider import lab_name
 from tests import shared_lab as labs
-from tests.unit.faults.test_catalogue import TARGET
+from tests.unit.lab.faults.test_catalogue import TARGET
 
 
 class VariantLab:

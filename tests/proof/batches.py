@@ -9,11 +9,11 @@ import re
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 from pathlib import Path
 
-from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.catalogue import discover
-from clusterspec.faults.fault import Fault
-from clusterspec.faults.kinds.files import FileChanged
-from clusterspec.faults.symptoms import API_UNREACHABLE
+from clusterspec.check.diagnosis.scenario import Name
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.lab.faults.fault import Fault
+from clusterspec.lab.faults.kinds.files import FileChanged
+from clusterspec.lab.faults.symptoms import API_UNREACHABLE
 
 FILE = Path(__file__).with_suffix(".txt")
 VARIABLE = "CLUSTERSPEC_PROOF"

@@ -30,8 +30,9 @@ def pytest_collection_modifyitems(config: pytest.Config, items: list[pytest.Item
         return
     patterns: list[str] = json.loads(Path(file).read_text())
     # Not above: this plugin is loaded before pytest rewrites the assertions of the fixtures.
-    from clusterspec.fixtures import timeouts  # noqa: PLC0415
-    from clusterspec.runner import options, scenarios  # noqa: PLC0415
+    from clusterspec.runner import options  # noqa: PLC0415
+    from clusterspec.runner.collection import scenarios  # noqa: PLC0415
+    from clusterspec.runner.fixtures import timeouts  # noqa: PLC0415
 
     if options.get_settings(config).faults:
         config.stash[timeouts.MAX_WAIT_SECONDS] = float(os.environ.get(VARIABLE, LONGEST))

@@ -13,8 +13,8 @@ from dataclasses import asdict, dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.fault import Fault
+from clusterspec.check.diagnosis.scenario import Name
+from clusterspec.lab.faults.fault import Fault
 from tests.proof.resuming import RESUME
 from tests.shared_lab import REPORTS
 

@@ -16,14 +16,19 @@ from pathlib import Path
 from types import ModuleType
 from typing import Any
 
-from clusterspec.diagnosis import chapters, facts, snapshot
-from clusterspec.diagnosis.causes import build_evidence, get_scenario_name, load_issue_tables, read_snapshots
-from clusterspec.faults.catalogue import discover
-from clusterspec.faults.fault import Fault
-from clusterspec.reports import attachments, store
-from clusterspec.reports.model import Attachment, Run, Scenario
+from clusterspec.check.diagnosis import chapters, facts, snapshot
+from clusterspec.check.diagnosis.causes import (
+    build_evidence,
+    get_scenario_name,
+    load_issue_tables,
+    read_snapshots,
+)
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.lab.faults.fault import Fault
+from clusterspec.reports.record import attachments, store
+from clusterspec.reports.record.model import Attachment, Run, Scenario
 
-PLACE = Path(__file__).parents[1] / "unit/diagnosis/recordings"
+PLACE = Path(__file__).parents[1] / "unit/check/diagnosis/recordings"
 _SCENARIOS = 3
 _BYTES = 32 * 1024
 """The maximum size of a scenario's facts in a recording."""

@@ -9,9 +9,9 @@ from typing import Any
 import pytest
 import yaml
 
-from clusterspec.faults import target_access
+from clusterspec.lab.faults import target_access
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.provisioning.target import Target
+from clusterspec.target.target import Target
 from tests.shared_lab import Kept
 
 NAMESPACE = "clusterspec-blind"

@@ -1,6 +1,6 @@
 """After a run was killed with a fault in the target, the next run reverts the fault first."""
 
-from clusterspec.faults.injection import get_journal_dir
+from clusterspec.lab.faults.injection import get_journal_dir
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.shared_lab import Kept
 

@@ -12,22 +12,22 @@ from typing import Any
 
 import pytest
 
-from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.catalogue import discover
-from clusterspec.faults.fault import Fault
-from clusterspec.faults.injection import CannotInject, get_journal_dir, has_symptom, revert_leftovers
-from clusterspec.faults.placeholders import expand_text
-from clusterspec.faults.symptoms import API_UNREACHABLE
+from clusterspec.check.diagnosis.scenario import Name
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.lab.faults.fault import Fault
+from clusterspec.lab.faults.injection import CannotInject, get_journal_dir, has_symptom, revert_leftovers
+from clusterspec.lab.faults.placeholders import expand_text
+from clusterspec.lab.faults.symptoms import API_UNREACHABLE
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import eventually
-from clusterspec.reports.pins import UNSUPPORTED
+from clusterspec.reports.evaluation.pins import UNSUPPORTED
 from tests import shared_lab as labs
 from tests.proof.batches import VARIABLE, Batch, batches, observers
 from tests.proof.entry_counts import ENTRY_LOG, attribute_entries
 from tests.proof.specification import PINS, WITHOUT_API, WITNESSES, is_supported
 from tests.shared_lab import INVENTORY, Kept, Outcome
-from tests.unit.faults.test_catalogue import SCENARIOS
-from tests.unit.faults.test_catalogue import TARGET as LAB
+from tests.unit.lab.faults.test_catalogue import SCENARIOS
+from tests.unit.lab.faults.test_catalogue import TARGET as LAB
 
 FAULTS = {slug: fault for slug, fault in discover().items() if not fault.variant}
 """The tests of a variant in `tests/products` prove its faults."""

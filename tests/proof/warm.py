@@ -9,16 +9,16 @@ import json
 
 import pytest
 
-from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import load_issue_tables
-from clusterspec.faults.catalogue import discover
-from clusterspec.inventory import load
+from clusterspec.check.diagnosis import facts
+from clusterspec.check.diagnosis.causes import load_issue_tables
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.lab.lab import LABS_DIR
+from clusterspec.lab.provider import lab_name
 from clusterspec.probes.pki.certificates import parse_private_key
 from clusterspec.probes.pki.tls import trusting
 from clusterspec.probes.secret_stores import printed
-from clusterspec.provisioning.lab.lab import LABS_DIR
-from clusterspec.provisioning.lab.provider import lab_name
-from clusterspec.reports import pages
+from clusterspec.reports.pages import templating
+from clusterspec.target.inventory import load
 from tests.proof.record import PLACE
 from tests.shared_lab import PLUGINS
 
@@ -28,7 +28,7 @@ pytest.main([*PLUGINS, f"--inventory={_INVENTORY}", "--collect-only", "-qq"])
 load_issue_tables()
 discover()
 trusting(None)
-pages.load_template("index.html")
+templating.load_template("index.html")
 for recording in PLACE.glob("*.json"):
     facts.decode(json.loads(recording.read_bytes()))
 if command := load(_INVENTORY).credentials["sealing_key"].command:

@@ -9,21 +9,21 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory import Inventory, load
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.consent import Consent
-from clusterspec.provisioning.events import NullListener, PhaseEvent
-from clusterspec.provisioning.lab.artifacts import build
-from clusterspec.provisioning.lab.lab import REPOSITORY
-from clusterspec.provisioning.lab.layers import token
-from clusterspec.provisioning.rebuild import start, tool
-from clusterspec.provisioning.rebuild.agreement import RebuildPlan
-from clusterspec.provisioning.rebuild.run import RebuildRun
+from clusterspec.bootstrap.rebuild import start, tool
+from clusterspec.bootstrap.rebuild.agreement import RebuildPlan
+from clusterspec.bootstrap.rebuild.run import RebuildRun
+from clusterspec.lab.artifacts import build
+from clusterspec.lab.lab import REPOSITORY
+from clusterspec.lab.layers import token
+from clusterspec.target.consent import Consent
+from clusterspec.target.events import NullListener, PhaseEvent
+from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory.problem import UserError
 from tests.rebuild.doubles import api
-from tests.unit.provisioning.test_existing import kubeconfig
+from tests.unit.target.test_existing import kubeconfig
 
 HERE = Path(__file__).parent
-MINIMAL = HERE.parent / "unit/inventory/good/minimal.toml"
+MINIMAL = HERE.parent / "unit/target/inventory/good/minimal.toml"
 NAME = "small"
 LAYERS = ("00-persistent-auth", "01-infrastructure", "02-services")
 

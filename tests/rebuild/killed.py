@@ -9,7 +9,7 @@ import sys
 from pathlib import Path
 
 from clusterspec.cli import main
-from clusterspec.provisioning.rebuild.journal import Journal
+from clusterspec.target.rebuild_journal import Journal
 
 if __name__ == "__main__":
     points, write = Path(sys.argv[1]), Journal.write

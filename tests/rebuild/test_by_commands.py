@@ -7,14 +7,15 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.consent import Consent
-from clusterspec.provisioning.events import NullListener
-from clusterspec.provisioning.provider import ProviderOptions, provider_for
-from clusterspec.provisioning.rebuild import arrival, cluster_guard, journal, start
+from clusterspec.bootstrap.rebuild import arrival, cluster_guard, start
+from clusterspec.target import rebuild_journal
+from clusterspec.target.consent import Consent
+from clusterspec.target.events import NullListener
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.provider import ProviderOptions, provider_for
 from tests.rebuild.conftest import NAME, Owner
 from tests.rebuild.doubles import api
-from tests.unit.provisioning.test_existing import kubeconfig
+from tests.unit.target.test_existing import kubeconfig
 
 OLD, OTHER = (f"00000000-0000-4000-8000-00000000000{number}" for number in (1, 2))
 TASK = """#!/bin/sh
@@ -140,7 +141,7 @@ def test_a_failed_fetch_does_not_leave_the_cluster_down(owner: Owner) -> None:
 
 def test_concurrent_rebuild_of_the_same_cluster_is_refused(owner: Owner) -> None:
     with (
-        journal.lock_directory(journal.create_journals_dir(NAME)),
+        rebuild_journal.lock_directory(rebuild_journal.create_journals_dir(NAME)),
         pytest.raises(UserError, match="another rebuild"),
     ):
         owner.planned()
@@ -219,7 +220,7 @@ def test_a_manually_built_cluster_is_checked_and_never_destroyed(owner: Owner) -
         resume(owner)
     owner.edit(OTHER, OLD)
     resume(owner, plan, "skip")
-    assert (runs(owner), journal.find_unfinished(NAME)) == (["reset"], None)
+    assert (runs(owner), rebuild_journal.find_unfinished(NAME)) == (["reset"], None)
 
 
 def test_failed_procedure_can_be_retried_but_a_changed_one_needs_a_new_confirmation(owner: Owner) -> None:

@@ -6,11 +6,11 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.bootstrap.rebuild import live
+from clusterspec.check.health.backups import restores
 from clusterspec.cli import main
-from clusterspec.health.backups import restores
-from clusterspec.inventory import load
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.rebuild import live
+from clusterspec.target.inventory import load
+from clusterspec.target.inventory.problem import UserError
 from tests.rebuild.conftest import NAME, Owner
 
 DEAD_WAIT = "kubectl wait --for=condition=available deployment/wiki -n nowhere --timeout=60s\n"
@@ -77,9 +77,7 @@ def test_a_backup_that_disappears_after_the_plan_voids_the_confirmation(owner: O
 def test_drafted_rebuild_settings_match_the_terraform_plans(
     owner: Owner, capsys: pytest.CaptureFixture[str], monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr(
-        "clusterspec.provisioning.rebuild.shell.ENVIRONMENT_WRAPPERS", {"enter": ("./enter",)}
-    )
+    monkeypatch.setattr("clusterspec.bootstrap.rebuild.shell.ENVIRONMENT_WRAPPERS", {"enter": ("./enter",)})
     without = owner.inventory_file.read_text().partition("[rebuild]")[0]
     owner.inventory_file.write_text(without)
     before = [owner.state(number).read_bytes() for number in range(3)]

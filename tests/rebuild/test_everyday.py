@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.bootstrap.rebuild import everyday, valuables
 from clusterspec.cli import main
-from clusterspec.provisioning.rebuild import everyday, valuables
 
-RECORDED = Path(__file__).parents[1] / "unit/provisioning/destroy_plan.json"
+RECORDED = Path(__file__).parents[1] / "unit/bootstrap/rebuild/destroy_plan.json"
 SECRET = "hunter2-4711"
 REPLACE = ["delete", "create"]
 

@@ -1,4 +1,4 @@
-"""Ways in which other people's rebuilds have failed (docs/rebuild.md). Each is refused, survived or named."""
+"""Ways in which other people's rebuilds have failed (docs/bootstrap/rebuild.md). Each is refused, survived or named."""
 
 import json
 import re
@@ -8,8 +8,8 @@ from typing import Any
 import pytest
 
 from clusterspec import cli
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.rebuild.tool import TerraformCli
+from clusterspec.bootstrap.rebuild.tool import TerraformCli
+from clusterspec.target.inventory.problem import UserError
 from tests.rebuild.conftest import NAME, Owner
 
 MACHINES = ["machine-1500", "machine-2000"]

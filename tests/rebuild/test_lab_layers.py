@@ -1,4 +1,4 @@
-"""`platform/` with OpenTofu and the lab's provider. Layer 00 is the real one; no machine is started."""
+"""`provisioning/` with OpenTofu and the lab's provider. Layer 00 is the real one; no machine is started."""
 
 import subprocess
 from collections.abc import Iterator
@@ -8,19 +8,19 @@ from tempfile import TemporaryDirectory
 
 import pytest
 
-from clusterspec.inventory import load
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning import events
-from clusterspec.provisioning.converge import ProvisioningFailed
-from clusterspec.provisioning.graph import Layer
-from clusterspec.provisioning.lab import machine, topology
-from clusterspec.provisioning.lab.artifacts import build
-from clusterspec.provisioning.lab.lab import REPOSITORY, Lab
-from clusterspec.provisioning.lab.layers import workspace
-from clusterspec.provisioning.lab.layers.api import LabOperations
-from clusterspec.provisioning.lab.layers.resources import RESOURCE_TYPES
-from clusterspec.provisioning.lab.units import discovery
-from clusterspec.provisioning.rebuild import states
+from clusterspec.bootstrap.rebuild import states
+from clusterspec.lab import machine, topology
+from clusterspec.lab.artifacts import build
+from clusterspec.lab.lab import REPOSITORY, Lab
+from clusterspec.lab.layers import workspace
+from clusterspec.lab.layers.api import LabOperations
+from clusterspec.lab.layers.resources import RESOURCE_TYPES
+from clusterspec.lab.units import discovery
+from clusterspec.target import events
+from clusterspec.target.converge import ProvisioningFailed
+from clusterspec.target.graph import Layer
+from clusterspec.target.inventory import load
+from clusterspec.target.inventory.problem import UserError
 from tests.shared_lab import INVENTORY
 
 FIRST, SECOND = Layer.PERSISTENT_AUTH, Layer.INFRASTRUCTURE
@@ -37,7 +37,7 @@ def operations(monkeypatch: pytest.MonkeyPatch) -> Iterator[LabOperations]:
     # Not tmp_path, which is too long for a socket.
     with TemporaryDirectory(prefix="layers-") as folder:
         home, inventory = Path(folder), load(INVENTORY)
-        monkeypatch.setattr("clusterspec.provisioning.lab.lab.LABS_DIR", home)
+        monkeypatch.setattr("clusterspec.lab.lab.LABS_DIR", home)
         provider = "terraform-provider-lab"
         for artifact, program in {
             "opentofu": "tofu",
@@ -152,7 +152,7 @@ def test_an_interrupt_stops_the_script_and_its_children(
         running.extend(machine.list_lab_pids(operations.lab.name))
         raise KeyboardInterrupt
 
-    monkeypatch.setattr("clusterspec.provisioning.lab.layers.api.converge", interrupt)
+    monkeypatch.setattr("clusterspec.lab.layers.api.converge", interrupt)
     with pytest.raises(KeyboardInterrupt):
         workspace.run(operations, ("./bootstrap.sh",))
     assert running

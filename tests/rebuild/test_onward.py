@@ -9,8 +9,9 @@ from dataclasses import dataclass
 
 import pytest
 
+from clusterspec.bootstrap.rebuild import live, states
 from clusterspec.cli import main
-from clusterspec.provisioning.rebuild import journal, live, states
+from clusterspec.target import rebuild_journal
 from tests.rebuild.conftest import NAME, Owner
 
 MACHINES = ["machine-1500", "machine-2000"]
@@ -69,7 +70,7 @@ def test_suggested_commands_recover_from_an_invalid_token_and_a_late_script_fail
     )
     made = owner.identity
     typed(said.has(1, "without running the procedure again").command).has(1, "rebuilt, but", made)
-    assert (owner.identity, owner.runs(), journal.find_unfinished(NAME)) == (made, 1, None)
+    assert (owner.identity, owner.runs(), rebuild_journal.find_unfinished(NAME)) == (made, 1, None)
 
 
 def test_suggested_commands_recover_from_an_unconfirmed_deletion_and_a_failed_layer(
@@ -92,7 +93,7 @@ def test_suggested_commands_recover_from_an_unconfirmed_deletion_and_a_failed_la
     owner.edit(works, half)
     said = typed(said.command).has(1, "did not build 02-services", "run the procedure again")
     # As after a power cut: its end is in no journal, and the owner has read no message.
-    file = journal.find_unfinished(NAME).folder / "journal.jsonl"
+    file = rebuild_journal.find_unfinished(NAME).folder / "journal.jsonl"
     file.write_text(
         "".join(line for line in file.read_text().splitlines(keepends=True) if '"ended"' not in line)
     )
@@ -116,7 +117,7 @@ def test_suggested_commands_recover_from_a_pause_unready_services_and_a_changing
         said = typed(said.command).has(1, "Deployment git/gitea: 0 of 1 ready", "the new cluster is running")
     (owner.outside / "starting").write_text("x")
     said = typed(said.command).has(1, "would change 01-infrastructure: output ready_at")
-    assert journal.find_unconverged(NAME) is None, "the next rebuild would be refused"
+    assert rebuild_journal.find_unconverged(NAME) is None, "the next rebuild would be refused"
     owner.edit('"terraform_data.login"]', '"terraform_data.login", "output *"]')
     assert owner.runs() == 1
     typed([*said.command, "--procedure=repeat"]).has(0, "was rebuilt. ")

@@ -4,13 +4,13 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.fixtures.building import Bootstrap
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.consent import Consent
-from clusterspec.provisioning.provider import ProviderOptions, provider_for
-from clusterspec.provisioning.rebuild import journal
-from clusterspec.provisioning.rebuild.provider import RebuildProvider
-from clusterspec.steps.vocabulary.bootstraps import list_unit_problems
+from clusterspec.bootstrap.rebuild.provider import RebuildProvider
+from clusterspec.journeys.shared.bootstraps import list_unit_problems
+from clusterspec.runner.building import Bootstrap
+from clusterspec.target import rebuild_journal
+from clusterspec.target.consent import Consent
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.provider import ProviderOptions, provider_for
 from tests.rebuild.conftest import NAME, Collector, Owner
 
 
@@ -67,7 +67,7 @@ def test_a_failed_procedure_is_repeated_only_on_request_and_its_cluster_is_check
     assert (owner.runs(), chosen.generation()) == (0, "")
 
     owner.seen.clear()
-    asked = provider(owner, journal.find_unfinished(NAME).last("consent")["plan"], resume=True)
+    asked = provider(owner, rebuild_journal.find_unfinished(NAME).last("consent")["plan"], resume=True)
     with pytest.raises(UserError, match="exited with status 124"):
         asked.build()
     assert (owner.runs(), asked.generation(), asked.attach().identity) == (1, owner.identity, owner.identity)

@@ -7,8 +7,8 @@ import time
 
 import pytest
 
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.rebuild.journal import COMPLETE_ENTRY, Journal, find_unfinished
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.rebuild_journal import COMPLETE_ENTRY, Journal, find_unfinished
 from tests.rebuild.conftest import NAME, Owner
 
 
@@ -18,7 +18,7 @@ def test_a_rebuild_keeps_the_persistent_layer_and_creates_a_new_cluster(
 ) -> None:
     if system == "macOS":
         monkeypatch.setattr("clusterspec.probes.memory._memfd_create", None)
-        monkeypatch.setattr("clusterspec.provisioning.rebuild.watch._PROC", owner.outside / "no-proc")
+        monkeypatch.setattr("clusterspec.target.watched_commands._PROC", owner.outside / "no-proc")
     before, kept, head = owner.identity, owner.state(0).read_bytes(), commit(owner)
     owner.rebuild(owner.planned().digest)
     assert owner.identity != before

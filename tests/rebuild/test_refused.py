@@ -10,9 +10,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.rebuild import tool
-from clusterspec.provisioning.rebuild.journal import Journal, lock_directory
+from clusterspec.bootstrap.rebuild import tool
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.rebuild_journal import Journal, lock_directory
 from tests.rebuild.conftest import NAME, Owner
 
 

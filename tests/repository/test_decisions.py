@@ -2,7 +2,8 @@
 
 ``obeys/`` is the example; ``breaks/RULE.toml`` has the changes: a file, the text to replace and its replacement (or a
 new file), all findings that must follow, and the other rules that cannot pass then. The ``digest`` of a finding
-is stored in users' baselines: never change it. Add a reworded message to ``reports/baseline_wording.toml`` instead.
+is stored in users' baselines: never change it. Add a reworded message to
+``clusterspec/reports/exports/baseline_wording.toml`` instead.
 """
 
 import shutil
@@ -17,17 +18,17 @@ import pytest
 import yaml
 from pytest_bdd.parser import FeatureParser
 
-from clusterspec.diagnosis import causes
-from clusterspec.diagnosis.scenario import Name
-from clusterspec.faults.catalogue import map_causes_to_scenarios
-from clusterspec.fixtures.repository import FEATURES, decisions
-from clusterspec.provisioning.lab.lab import REPOSITORY
-from clusterspec.repository import baseline, settings
-from clusterspec.repository.audit import Audit, Verdict, audit_repository
-from clusterspec.repository.decision import discover
-from clusterspec.repository.read import read
-from clusterspec.repository.reading.kustomize import Renderer, RenderOutput
-from clusterspec.repository.waivers import Waivers
+from clusterspec.bootstrap.repository import baseline, settings
+from clusterspec.bootstrap.repository.audit import Audit, Verdict, audit_repository
+from clusterspec.bootstrap.repository.decision import discover
+from clusterspec.bootstrap.repository.read import read
+from clusterspec.bootstrap.repository.reading.kustomize import Renderer, RenderOutput
+from clusterspec.bootstrap.repository.waivers import Waivers
+from clusterspec.check.diagnosis import causes
+from clusterspec.check.diagnosis.scenario import Name
+from clusterspec.lab.faults.catalogue import map_causes_to_scenarios
+from clusterspec.lab.lab import REPOSITORY
+from clusterspec.runner.fixtures.repository import FEATURES, decisions
 
 HERE = Path(__file__).parent
 OBEYS, BREAKS = HERE / "obeys", HERE / "breaks"

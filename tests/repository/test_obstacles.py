@@ -1,6 +1,6 @@
 """What a dry run says of a repository."""
 
-from clusterspec.repository import obstacles
+from clusterspec.bootstrap.repository import obstacles
 
 KUSTOMIZATION = """
 apiVersion: kustomize.toolkit.fluxcd.io/v1

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.lab.artifacts import build
 from clusterspec.probes.vantage import NamespaceVantage
-from clusterspec.provisioning.lab.artifacts import build
 from tests.integration.probes.browser.conftest import authority, browser
 from tests.unit.probes.conftest import here
 from tests.unit.probes.servers import Network

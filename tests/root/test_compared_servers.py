@@ -12,20 +12,20 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.drills import databases, dumps
-from clusterspec.drills.comparison import files, lists, repositories, rows, trees
-from clusterspec.drills.comparison.result import ComparisonScope
-from clusterspec.drills.comparison.selection import BackupExclusions
-from clusterspec.drills.comparison.servers import READERS_BY_ENGINE
-from clusterspec.drills.model import Dump
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.restores import databases, dumps
+from clusterspec.journeys.restores.comparison import files, lists, repositories, rows, trees
+from clusterspec.journeys.restores.comparison.result import ComparisonScope
+from clusterspec.journeys.restores.comparison.selection import BackupExclusions
+from clusterspec.journeys.restores.comparison.servers import READERS_BY_ENGINE
+from clusterspec.journeys.restores.model import Dump
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.target.programs import conda
 from tests.ports import free_port
-from tests.unit.drills import sides
-from tests.unit.drills.paper import local_shell
+from tests.unit.journeys.restores import sides
+from tests.unit.journeys.restores.paper import local_shell
 
 PLAN = Ref("CronJob", "shop", "backup")
 TABLES = """

@@ -7,10 +7,10 @@ from typing import NamedTuple
 
 import pytest
 
-from clusterspec.drills import databases
-from clusterspec.drills.comparison import servers, sessions, tables
-from clusterspec.drills.comparison.result import Comparison, ComparisonScope
-from clusterspec.drills.site import Shell
+from clusterspec.journeys.restores import databases
+from clusterspec.journeys.restores.comparison import servers, sessions, tables
+from clusterspec.journeys.restores.comparison.result import Comparison, ComparisonScope
+from clusterspec.journeys.restores.site import Shell
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.root.test_compared_servers import mariadb, postgresql

@@ -5,9 +5,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.provisioning.lab.images import definitions, staging
-from clusterspec.provisioning.lab.images.staging import ImageSources
-from tests.unit.artifacts.test_images import binaries
+from clusterspec.lab.images import definitions, staging
+from clusterspec.lab.images.staging import ImageSources
+from tests.unit.lab.artifacts.test_images import binaries
 
 __all__ = ["binaries"]
 

@@ -4,9 +4,9 @@ import json
 import sys
 from pathlib import Path
 
-from clusterspec import paths
+from clusterspec.core import paths
 from clusterspec.probes.vantage import LocalVantage, Vantage
-from clusterspec.provisioning.lab import certificates
+from clusterspec.target import certificates
 from tests.unit.probes.servers import Network
 
 ADMIT = """

@@ -4,10 +4,10 @@ import os
 import subprocess
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import pythons
-from clusterspec.provisioning.lab.artifacts import system as systems
-from clusterspec.provisioning.lab.artifacts.pins import PythonTree
-from tests.unit.artifacts.test_trees import TASK, application
+from clusterspec.lab.artifacts import pythons
+from clusterspec.lab.artifacts import system as systems
+from clusterspec.lab.artifacts.pins import PythonTree
+from tests.unit.lab.artifacts.test_trees import TASK, application
 
 __all__ = ["application"]
 

@@ -7,16 +7,16 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.drills import databases, dumps, scripts
-from clusterspec.drills.access import StorageAccess
-from clusterspec.drills.model import CannotDrill
-from clusterspec.drills.restic import Repository
-from clusterspec.findings.finding import Found
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.finding import Found
+from clusterspec.core.findings.ref import Ref
+from clusterspec.journeys.restores import databases, dumps, scripts
+from clusterspec.journeys.restores.access import StorageAccess
+from clusterspec.journeys.restores.model import CannotDrill
+from clusterspec.journeys.restores.restic import Repository
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.target.programs import conda
 from tests.ports import free_port
-from tests.unit.drills.paper import local_shell
+from tests.unit.journeys.restores.paper import local_shell
 
 PLAN = Ref("CronJob", "shop", "backup")
 

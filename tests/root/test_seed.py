@@ -3,11 +3,11 @@
 import subprocess
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import debian, pins
-from clusterspec.provisioning.lab.artifacts import system as systems
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.lab.images import definitions, layout, preload_images, seed
-from clusterspec.provisioning.lab.images.staging import ImageSources
+from clusterspec.lab.artifacts import debian, pins
+from clusterspec.lab.artifacts import system as systems
+from clusterspec.lab.images import definitions, layout, preload_images, seed
+from clusterspec.lab.images.staging import ImageSources
+from clusterspec.target.programs.progress import Task, silent
 
 # A second containerd, as private as the first. It runs a container on the network of its own namespace.
 USE = """

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.lab import machine
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.provisioning.lab import machine
 from tests.unit.probes.servers import Network
 
 

@@ -8,11 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import Refusal, UserError
-from clusterspec.provisioning.lab import machine, purge, sweep, variants
-from clusterspec.provisioning.lab.artifacts import cache, pins, tools
-from clusterspec.provisioning.lab.artifacts import system as systems
-from clusterspec.provisioning.lab.images import definitions
+from clusterspec.lab import machine, purge, sweep, variants
+from clusterspec.lab.artifacts import pins, tools
+from clusterspec.lab.artifacts import system as systems
+from clusterspec.lab.images import definitions
+from clusterspec.target.inventory.problem import Refusal, UserError
+from clusterspec.target.programs import cache
 
 
 def shell(system: Path, script: str) -> subprocess.CompletedProcess[str]:

@@ -4,8 +4,8 @@ import os
 import secrets
 import subprocess
 
+from clusterspec.lab import machine
 from clusterspec.probes.leftovers import find_leftovers
-from clusterspec.provisioning.lab import machine
 
 
 def test_a_zombie_process_is_not_a_leftover(tmp_path):

@@ -30,13 +30,7 @@ from clusterspec.probes.outcomes import (
     Unreachable,
     Unresolvable,
 )
-from clusterspec.probes.vantage import (
-    DatagramVantage,
-    ExecVantage,
-    LocalVantage,
-    NamespaceVantage,
-    Vantage,
-)
+from clusterspec.probes.vantage import DatagramVantage, ExecVantage, LocalVantage, NamespaceVantage, Vantage
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.web import http
 from tests.unit.probes.servers import Network, Talk

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import paths
+from clusterspec.core import paths
 from tests.unit.program_guard import GUARD
 
 # Every report names the version. It is cached, so `git describe` runs here and not in whichever test comes first.

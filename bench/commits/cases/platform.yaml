@@ -1,4 +1,4 @@
-# Commits to the lab's own repository, platform/. The witnesses are in journeys.sh.
+# Commits to the lab's own repository, provisioning/. The witnesses are in journeys.sh.
 harmful:
   - name: an Ingress without the path of the callback
     source: https://github.com/matrix-org/synapse/issues/8154

@@ -1,4 +1,4 @@
-# Commits to platform/ that were written without reading the code of `verify`, the features or the examples.
+# Commits to provisioning/ that were written without reading the code of `verify`, the features or the examples.
 # The witnesses are in unseen.sh and journeys.sh.
 harmful:
   - name: close registration in Gitea

@@ -11,9 +11,9 @@ import time
 
 from bench.corpus.healthy import catalogue
 from bench.corpus.healthy.stage import Stage
-from clusterspec.inventory.problem import UserError
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import NeverHappened, pause
+from clusterspec.target.inventory.problem import UserError
 
 _STEPS = {
     "deploy": "start the programs and their test clients",

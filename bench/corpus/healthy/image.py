@@ -11,9 +11,10 @@ from collections.abc import Mapping, Sequence
 from pathlib import Path
 
 from bench.corpus.healthy.catalogue import Program
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning.lab import artifacts
-from clusterspec.provisioning.lab.artifacts import cache, debian
+from clusterspec.lab import artifacts
+from clusterspec.lab.artifacts import debian
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.programs import cache
 
 NAME = "registry.invalid/healthy/programs:1"
 USER_ID = 1000

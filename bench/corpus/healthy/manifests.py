@@ -8,7 +8,7 @@ from pathlib import Path
 
 from bench.corpus.healthy import image
 from bench.corpus.healthy.catalogue import NAMESPACE_PREFIX, Program
-from clusterspec.jsonobjects import JsonObject
+from clusterspec.core.jsonobjects import JsonObject
 
 VISITORS = Program(
     name="visitors",

@@ -4,7 +4,7 @@ from collections.abc import Collection
 from dataclasses import replace
 
 from bench.corpus.recording import Recording
-from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
 
 _KEPT_WHOLE = frozenset({"/api/v1/nodes", "/apis/storage.k8s.io/v1/storageclasses"})
 

@@ -9,14 +9,15 @@ from pathlib import Path
 from bench.corpus import disguise, recorder, recording
 from bench.corpus.healthy import image, manifests, selection
 from bench.corpus.healthy.catalogue import Program
-from clusterspec import inventory, paths
-from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core import paths
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.lab import machine, network
+from clusterspec.lab.lab import MEMORY_LIMIT
+from clusterspec.lab.provider import LabPower, LabProvider
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab import machine, network
-from clusterspec.provisioning.lab.lab import MEMORY_LIMIT
-from clusterspec.provisioning.lab.provider import LabPower, LabProvider
-from clusterspec.provisioning.provider import ProviderOptions
+from clusterspec.target import inventory
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.provider import ProviderOptions
 
 _TIMEOUTS = Timeouts(within=600, every=5)
 _RAISED_MEMORY_BYTES = 9000 * 2**20

@@ -10,12 +10,13 @@ from typing import Any
 
 import yaml
 
-from clusterspec import paths, rbac
-from clusterspec.inventory.problem import UserError
-from clusterspec.inventory.write import flatten_inventory
-from clusterspec.nightly import _schedules
-from clusterspec.nightly.install import _names, intervals, pod
+from clusterspec.core import paths
+from clusterspec.nightly import schedules
+from clusterspec.nightly.install import intervals, names, pod
 from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, InstallPlan
+from clusterspec.reports import rbac
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.inventory.write import flatten_inventory
 
 NAMESPACE = "clusterspec"
 CREDENTIALS_SECRET = "clusterspec-credentials"  # noqa: S105 - the name of the Secret, not a password
@@ -73,9 +74,9 @@ class CronJob:
     def _has_only_custom_scenarios(self) -> bool:
         plan = self.plan
         built_in = [
-            suite for suite in _schedules.list_suites(plan.inventory, plan.file, None) if not suite.own
+            suite for suite in schedules.list_suites(plan.inventory, plan.file, None) if not suite.own
         ]
-        return not (_schedules.find_features(plan.selectors, built_in) if plan.schedule else built_in)
+        return not (schedules.find_features(plan.selectors, built_in) if plan.schedule else built_in)
 
     @cached_property
     def contents(self) -> pod.MountedFiles:
@@ -86,7 +87,7 @@ class CronJob:
         """Return the objects that the pods need, except the Secret, in the order in which to apply them."""
         (pvc,) = _load_template("base/volume.yaml")
         pvc["spec"]["accessModes"] = ["ReadWriteMany" if self.shards else "ReadWriteOnce"]
-        pvc["metadata"]["name"] = _names.get_object_name(self.plan, pvc["metadata"]["name"])
+        pvc["metadata"]["name"] = names.get_object_name(self.plan, pvc["metadata"]["name"])
         if self.plan.schedule:
             pvc["spec"]["resources"]["requests"]["storage"] = "1Gi"
         is_read_only = self.plan.profile == "readonly" or (self._has_only_custom_scenarios and not self.wide)
@@ -101,7 +102,7 @@ class CronJob:
             *(load_privileged_rbac() if self.wide else []),
             _set_namespace(pvc),
             _build_config_map("clusterspec-client", client_files),
-            _build_config_map(_names.get_object_name(self.plan, "clusterspec-inventory"), files),
+            _build_config_map(names.get_object_name(self.plan, "clusterspec-inventory"), files),
         ]
 
     def list_obsolete_bindings(self) -> list[Manifest]:
@@ -126,7 +127,7 @@ class CronJob:
         plan = self.plan
         (manifest,) = _load_template("base/cronjob.yaml")
         manifest["spec"] |= {"schedule": f"{plan.at.minute} {plan.at.hour} * * *", "suspend": False}
-        manifest["metadata"]["name"] = _names.get_object_name(plan, manifest["metadata"]["name"])
+        manifest["metadata"]["name"] = names.get_object_name(plan, manifest["metadata"]["name"])
         if plan.every:
             manifest["spec"] |= {
                 "schedule": intervals.format_cron(plan.every),
@@ -143,7 +144,7 @@ class CronJob:
         for volume in job["template"]["spec"]["volumes"]:
             if volume["name"] in _PER_SCHEDULE_VOLUMES:
                 source, name_key = _PER_SCHEDULE_VOLUMES[volume["name"]]
-                volume[source][name_key] = _names.get_object_name(plan, volume[source][name_key])
+                volume[source][name_key] = names.get_object_name(plan, volume[source][name_key])
             if volume["name"] == "inventory":
                 volume["configMap"]["items"] = [
                     {"key": key, "path": name} for name, key in self._config_map_keys.items()
@@ -171,7 +172,7 @@ class CronJob:
 
     def files(self) -> dict[str, str]:
         """Return the manifests by file name, for a Git repository. They contain no secrets."""
-        name = _names.get_object_name(self.plan, "clusterspec-nightly")
+        name = names.get_object_name(self.plan, "clusterspec-nightly")
         manifests = [*self.build_prerequisites(), self.schedule()]
         return {f"{name}.yaml": yaml.dump_all(manifests, Dumper=_BlockStyleDumper, sort_keys=False)}
 
@@ -184,7 +185,7 @@ class CronJob:
         return [
             (
                 "Nothing is applied, and no heartbeat was sent. The pods need the Secret "
-                f"{NAMESPACE}/{_names.get_object_name(self.plan, CREDENTIALS_SECRET)} with:"
+                f"{NAMESPACE}/{names.get_object_name(self.plan, CREDENTIALS_SECRET)} with:"
             ),
             *(f"  {key}: {source}" for key, source in sources.items()),
         ]

@@ -1,6 +1,6 @@
 """Converts a run interval in minutes to systemd and cron schedules."""
 
-from clusterspec import durations
+from clusterspec.core import durations
 
 _MINUTES_PER_HOUR = 60
 ALLOWED_INTERVALS = {

@@ -11,15 +11,15 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any
 
-from clusterspec import text
-from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import get_list, get_mapping
-from clusterspec.nightly.install import _names
+from clusterspec.core import text
+from clusterspec.core.jsonobjects import get_list, get_mapping
+from clusterspec.nightly.install import names
 from clusterspec.nightly.install.cronjob import CREDENTIALS_SECRET, NAMESPACE, CronJob, Manifest
 from clusterspec.nightly.install.plan import NoHeartbeat
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
+from clusterspec.target.inventory.problem import UserError
 
 _SERVER_SIDE_APPLY_QUERY = "?fieldManager=clusterspec&force=true"
 _FATAL_WAITING_REASONS = frozenset(
@@ -49,7 +49,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
 
     """
     objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()
-    name = _names.get_object_name(cronjob.plan, CREDENTIALS_SECRET)
+    name = names.get_object_name(cronjob.plan, CREDENTIALS_SECRET)
     secret: Manifest = {
         "apiVersion": "v1",
         "kind": "Secret",

@@ -11,12 +11,12 @@ from dataclasses import dataclass
 from datetime import time
 from pathlib import Path
 
-from clusterspec import suites
-from clusterspec.inventory import Inventory
-from clusterspec.inventory.nightly import Nightly
-from clusterspec.inventory.problem import UserError
-from clusterspec.nightly import _feature_monitors, _schedules, heartbeat, session
+from clusterspec.core import suites
+from clusterspec.nightly import feature_monitors, heartbeat, schedules, session
 from clusterspec.nightly.profiles import FREQUENT_PROFILES, PROFILES
+from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory.nightly import Nightly
+from clusterspec.target.inventory.problem import UserError
 
 FIRST_HEARTBEAT_FLAG = "--first-heartbeat"
 """The option that makes the installed command test the cluster and channels without running scenarios."""
@@ -65,7 +65,7 @@ class InstallPlan:
     def _settings(self) -> Nightly:
         """The part of `[nightly]` that applies to these runs."""
         if self.schedule:
-            return _schedules.restrict_inventory(self.inventory, self.schedule, self.every).nightly
+            return schedules.restrict_inventory(self.inventory, self.schedule, self.every).nightly
         return self.inventory.nightly
 
     @property
@@ -107,12 +107,12 @@ class InstallPlan:
         return "\n".join(lines)
 
     def _advise_on_features(self) -> Iterator[str]:
-        searched = _schedules.list_suites(self.inventory, self.file, self.suite)
-        monitors = _feature_monitors.select_monitors(self.inventory, self.schedule) if self.schedule else {}
+        searched = schedules.list_suites(self.inventory, self.file, self.suite)
+        monitors = feature_monitors.select_monitors(self.inventory, self.schedule) if self.schedule else {}
         for feature, monitor in monitors.items():
             selected = [
                 any(suites.matches_selector(selector, name) for selector in self.selectors)
-                for name in _feature_monitors.list_scenarios(self.inventory, feature, searched)
+                for name in feature_monitors.list_scenarios(self.inventory, feature, searched)
             ]
             if all(selected):
                 yield f"{feature}: {heartbeat.recommend_settings(monitor, self._settings.deadline, self.every)}"
@@ -184,19 +184,19 @@ class InstallPlan:
             raise UserError(
                 "each run of --scenario would build a lab", "use the inventory of a running cluster"
             )
-        searched = _schedules.list_suites(self.inventory, self.file, self.suite)
+        searched = schedules.list_suites(self.inventory, self.file, self.suite)
         names = {
             **{f"nightly.features.{name}": name for name in self._settings.features},
             **{f"--scenario={selector}": selector for selector in self.selectors},
         }
         for source, name in names.items():
-            if not _feature_monitors.list_scenarios(self.inventory, name, searched):
+            if not feature_monitors.list_scenarios(self.inventory, name, searched):
                 raise UserError(
                     f"{source}: no scenario, feature or category has this name",
                     "use a scenario's id, or a path below features/ without .feature",
                 )
         built_in = [suite for suite in searched if not suite.own]
-        has_built_in = _schedules.find_features(self.selectors, built_in) if self.schedule else built_in
+        has_built_in = schedules.find_features(self.selectors, built_in) if self.schedule else built_in
         if self.every and self.profile not in FREQUENT_PROFILES and (has_built_in or self.profile == "all"):
             raise UserError(
                 f"the profile {self.profile} makes too many changes to the cluster to run several times a day",

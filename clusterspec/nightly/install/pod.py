@@ -16,13 +16,13 @@ from typing import Any, cast
 
 import tomli_w
 
-from clusterspec import paths, userfiles
-from clusterspec.inventory import Credential, VantageSpec, write
-from clusterspec.inventory.problem import UserError
+from clusterspec.check.drift import baseline
+from clusterspec.core import paths, userfiles
+from clusterspec.core.scenario_ids import NEED_SECRETS
 from clusterspec.nightly.install.plan import STATE_DIR, InstallPlan
 from clusterspec.probes.secret_stores import printed
-from clusterspec.resources import baseline
-from clusterspec.runner.scenario_ids import NEED_SECRETS
+from clusterspec.target.inventory import Credential, VantageSpec, write
+from clusterspec.target.inventory.problem import UserError
 
 CREDENTIALS_DIR = "/run/secrets/credentials"
 _KUBECONFIG = "kubeconfig"

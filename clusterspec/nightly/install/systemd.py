@@ -15,11 +15,11 @@ from contextlib import suppress
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec import paths
-from clusterspec.inventory.problem import UserError
+from clusterspec.core import paths
+from clusterspec.core.state import atomic
 from clusterspec.nightly.install import intervals
 from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, STATE_DIR, InstallPlan, NoHeartbeat
-from clusterspec.state import atomic
+from clusterspec.target.inventory.problem import UserError
 
 CONFIG_DIR = Path("/etc/clusterspec")
 USER = "clusterspec"

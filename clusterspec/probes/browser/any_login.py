@@ -5,9 +5,9 @@ from contextlib import ExitStack
 from dataclasses import dataclass, field
 
 from clusterspec.probes import refusals
-from clusterspec.probes.browser._login.driver import Driver
-from clusterspec.probes.browser._login.engine import Engine
-from clusterspec.probes.browser._login.request import (
+from clusterspec.probes.browser.login_engine.driver import Driver
+from clusterspec.probes.browser.login_engine.engine import Engine
+from clusterspec.probes.browser.login_engine.request import (
     IDENTITY_PROVIDER_LABEL,
     PATIENCE_SECONDS,
     LoginRequest,

@@ -18,9 +18,9 @@ from io import BytesIO
 from typing import Literal
 from urllib.parse import parse_qsl, unquote_plus, urlsplit
 
-from clusterspec.jsonobjects import mapping_or_empty, walk_values
-from clusterspec.probes.browser._page_text import has_words
-from clusterspec.probes.browser._urls import format_url
+from clusterspec.core.jsonobjects import mapping_or_empty, walk_values
+from clusterspec.probes.browser.page_text import has_words
+from clusterspec.probes.browser.urls import format_url
 
 SAFE_METHODS = frozenset({"GET", "HEAD", "OPTIONS", "PROPFIND", "REPORT", "SEARCH", "QUERY"})
 SOCKET = "WebSocket"

@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from http import HTTPStatus
 
 from clusterspec.probes.browser import refused_writes
-from clusterspec.probes.browser._page_text import has_words
 from clusterspec.probes.browser.data_record import DataRecord, Sighting, Typed, Write
+from clusterspec.probes.browser.page_text import has_words
 from clusterspec.probes.browser.refused_writes import is_about, is_read_back, list_possible_texts
 
 _ONLY_READS = re.compile(

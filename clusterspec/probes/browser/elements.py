@@ -8,13 +8,13 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec.probes.browser import _matches
-from clusterspec.probes.browser._page_text import has_words, read_page_texts
+from clusterspec.probes.browser import matches
+from clusterspec.probes.browser.page_text import has_words, read_page_texts
 
 if TYPE_CHECKING:
     from playwright.sync_api import FilePayload, Locator, Page
 
-type Kind = _matches.Kind
+type Kind = matches.Kind
 
 
 def find_elements(
@@ -25,7 +25,7 @@ def find_elements(
     With `near`, search only the smallest row or section that contains both that text and a match. With
     `is_selector`, `name` is a CSS selector, and an invalid one raises ValueError.
     """
-    return [match.locator for match in _matches.find_matches(page, kind, name, near, is_selector=is_selector)]
+    return [match.locator for match in matches.find_matches(page, kind, name, near, is_selector=is_selector)]
 
 
 def shows_text(page: Page, text: str) -> bool:

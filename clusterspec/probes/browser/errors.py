@@ -4,7 +4,7 @@ from __future__ import annotations
 
 from typing import TYPE_CHECKING
 
-from clusterspec import extras
+from clusterspec.core import extras
 
 if TYPE_CHECKING or not extras.describe_missing("browser"):
     from playwright.sync_api import Error as BrowserError

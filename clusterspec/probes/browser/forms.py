@@ -12,8 +12,8 @@ from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
 from clusterspec.probes.oidc import offers
-from clusterspec.probes.web._csrf import is_csrf_message
-from clusterspec.probes.web._readings import simplify_typography
+from clusterspec.probes.web.csrf import is_csrf_message
+from clusterspec.probes.web.readings import simplify_typography
 
 if TYPE_CHECKING:
     from clusterspec.probes.browser.screens import Control, Screen

@@ -10,9 +10,9 @@ from urllib.parse import unquote_plus, urlsplit
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser import rows
-from clusterspec.probes.browser._page_text import ELEMENT_EDGE, has_words, read_page_texts
 from clusterspec.probes.browser.data_record import SAFE_METHODS, DataRecord, FreshLoad, Sighting
 from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.page_text import ELEMENT_EDGE, has_words, read_page_texts
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page, Request, Route

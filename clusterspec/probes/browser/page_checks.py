@@ -14,7 +14,7 @@ from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser import forms
-from clusterspec.probes.browser._content import (
+from clusterspec.probes.browser.content import (
     MAX_DENIAL_LENGTH,
     find_way_forward,
     format_excerpt,
@@ -24,7 +24,7 @@ from clusterspec.probes.browser._content import (
 )
 from clusterspec.probes.browser.session import host_and_port_of, strip_query
 from clusterspec.probes.web import barriers
-from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_message
+from clusterspec.probes.web.csrf import CSRF_EXPLANATION, is_csrf_message
 from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
 
 if TYPE_CHECKING:

@@ -1,6 +1,6 @@
 """The script that watches a page for changes, alerts and the bodies of failed requests."""
 
-from clusterspec.probes.browser._dom import build_script
+from clusterspec.probes.browser.dom import build_script
 
 # Runs in every frame before the page's own scripts. It records in `window[STATE]` when the DOM last changed, and
 # reports each new text of an element that looks like an alert or a toast through the console, which needs no round

@@ -11,13 +11,13 @@ from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, NamedTuple
 
-from clusterspec.probes.browser._dom import build_script
-from clusterspec.probes.browser._page_text import list_loaded_frames
-from clusterspec.probes.browser._urls import UNIQUE_VALUE
+from clusterspec.core.redaction import excerpts, names
+from clusterspec.core.redaction.shapes import redact_patterns
+from clusterspec.core.text import sanitize_text
+from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
-from clusterspec.redaction import _excerpts, names
-from clusterspec.redaction.shapes import redact_patterns
-from clusterspec.text import sanitize_text
+from clusterspec.probes.browser.page_text import list_loaded_frames
+from clusterspec.probes.browser.urls import UNIQUE_VALUE
 
 if TYPE_CHECKING:
     from playwright.sync_api import Frame, Page
@@ -71,7 +71,7 @@ def _read_fields(frame: Frame) -> list[Field]:
 
 
 def _hide_known_secrets(text: str) -> str:
-    return _excerpts.hide_known_secrets(text, len(text))
+    return excerpts.hide_known_secrets(text, len(text))
 
 
 def hide_secrets(
@@ -83,7 +83,7 @@ def hide_secrets(
         if words := value.split():
             pattern = r"\s+".join(map(re.escape, words))
             text = re.sub(rf"(?<!\w){pattern}(?!\w)", _MARKER, text)
-    return _excerpts.hide_possible_secrets(redact_patterns(text), _MARKER)
+    return excerpts.hide_possible_secrets(redact_patterns(text), _MARKER)
 
 
 def find_hidden_spans(

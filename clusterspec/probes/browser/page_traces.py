@@ -6,8 +6,8 @@ import zipfile
 from pathlib import PurePosixPath
 from typing import override
 
-from clusterspec.redaction import _excerpts, traces
-from clusterspec.redaction.redactor import Redactor
+from clusterspec.core.redaction import excerpts, traces
+from clusterspec.core.redaction.redactor import Redactor
 
 _OWN_IDENTIFIER = re.compile(r"[a-z-]+@[0-9a-f]{32}")
 _WORD = re.compile(r"[\w+=-]{20,}", re.ASCII)
@@ -30,7 +30,7 @@ class _PageRedactor(Redactor):
         return _WORD.sub(self._replace, _EMBEDDED_PICTURE.sub("data:,", self._redactor.text(value)))
 
     def _replace(self, word: re.Match[str]) -> str:
-        if not _excerpts.has_possible_secret(word[0]):
+        if not excerpts.has_possible_secret(word[0]):
             return word[0]
         return f"not-shown-{self._numbers.setdefault(word[0], len(self._numbers))}"
 

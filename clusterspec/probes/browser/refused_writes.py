@@ -4,10 +4,10 @@ import re
 from dataclasses import dataclass
 from http import HTTPStatus
 
-from clusterspec.probes.browser._page_text import has_words
+from clusterspec.core.redaction import excerpts
 from clusterspec.probes.browser.data_record import SOCKET, Alert, DataRecord, Sighting, Write
-from clusterspec.probes.web._error_text import extract_error_text
-from clusterspec.redaction import _excerpts
+from clusterspec.probes.browser.page_text import has_words
+from clusterspec.probes.web.error_text import extract_error_text
 
 _IDLE_STATUSES = frozenset({0, HTTPStatus.BAD_GATEWAY, HTTPStatus.GATEWAY_TIMEOUT})
 """How a proxy ends a connection that has been idle for too long. 0 stands for no response."""
@@ -40,7 +40,7 @@ class Refusal:
         return bool(self.write.failure) and not self.write.is_form
 
     def __str__(self) -> str:
-        text = " ".join(_excerpts.make_page_excerpt(self.message, _MAX_QUOTE_LENGTH).split())
+        text = " ".join(excerpts.make_page_excerpt(self.message, _MAX_QUOTE_LENGTH).split())
         text += " …" if len(self.message) > _MAX_QUOTE_LENGTH else ""
         if not self.write.failure:
             return f"the alert “{text}” after {self.write.summary}"

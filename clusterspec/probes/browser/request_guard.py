@@ -12,9 +12,9 @@ from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qsl, unquote, unquote_plus, urlsplit
 
+from clusterspec.core.text import decode_base64
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.session import strip_query
-from clusterspec.text import decode_base64
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page

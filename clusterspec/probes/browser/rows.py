@@ -10,9 +10,9 @@ from collections.abc import Sequence
 from contextlib import suppress
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.probes.browser._dom import build_script
-from clusterspec.probes.browser._page_text import list_loaded_frames
+from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.page_text import list_loaded_frames
 
 if TYPE_CHECKING:
     from playwright.sync_api import Locator, Page

@@ -12,7 +12,7 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec.probes.browser._activity import PageActivity
+from clusterspec.probes.browser.activity import PageActivity
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.session import host_of, strip_query
 

@@ -13,9 +13,10 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Self, cast
 from urllib.parse import urlsplit
 
-from clusterspec import extras
+from clusterspec.core import extras
+from clusterspec.core.redaction import excerpts
 from clusterspec.probes import deadlines
-from clusterspec.probes.browser import _launch, page_secrets, priority, stored_secrets, trust
+from clusterspec.probes.browser import launch, page_secrets, priority, stored_secrets, trust
 from clusterspec.probes.browser.errors import BrowserError, BrowserTimedOut
 from clusterspec.probes.browser.socks import LOOPBACK, SocksRelay
 from clusterspec.probes.outcomes import (
@@ -27,7 +28,6 @@ from clusterspec.probes.outcomes import (
     Untrusted,
     record_timeout,
 )
-from clusterspec.redaction import _excerpts
 
 if TYPE_CHECKING:
     from collections.abc import Generator, Iterator
@@ -192,7 +192,7 @@ class Visitor:
 
     def _on_console_message(self, message: ConsoleMessage) -> None:
         if message.type in {"error", "warning"} and len(self._console) < _MAX_CONSOLE_LINES:
-            self._console.append(_excerpts.make_page_excerpt(f"{message.type}: {message.text}", 500))
+            self._console.append(excerpts.make_page_excerpt(f"{message.type}: {message.text}", 500))
 
 
 class Browser:
@@ -276,7 +276,7 @@ class Browser:
             raise CannotObserve("anything in a browser", "this machine", missing_extra_message)
         from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
 
-        if problem := _launch.describe_obstacle(headed=self._headed):
+        if problem := launch.describe_obstacle(headed=self._headed):
             raise CannotObserve("anything in a browser", "this machine", problem)
         if self._playwright is None:
             trust.create_trust_store(self.folder, self.roots or trust.export_private_cas(self.folder))
@@ -287,22 +287,22 @@ class Browser:
                 self._playwright = sync_playwright().start()
         try:
             self._chromium = self._playwright.chromium.launch(
-                executable_path=_launch.find_program(headed=self._headed),
+                executable_path=launch.find_program(headed=self._headed),
                 headless=not self._headed,
                 slow_mo=self._slowmo_ms,
                 # After Ctrl-C, a recording still needs the browsers for its last events.
                 handle_sigint=self._stops_on_interrupt and not self._headed,
                 chromium_sandbox=False,
-                args=[*CHROMIUM_FLAGS, *_launch.list_display_flags(headed=self._headed)],
+                args=[*CHROMIUM_FLAGS, *launch.list_display_flags(headed=self._headed)],
                 proxy={"server": _DISCARD_PROXY},
                 timeout=deadlines.scale_timeout(_LAUNCH_SECONDS) * 1000,
-                env={**_launch.build_environment(self.folder, headed=self._headed)},
+                env={**launch.build_environment(self.folder, headed=self._headed)},
                 traces_dir=self.folder / "traces",
             )
         except BrowserError as error:
             if isinstance(error, BrowserTimedOut):
                 deadlines.record_expiry(_LAUNCH_SECONDS)
-            reason = _launch.describe_failure(error.message)
+            reason = launch.describe_failure(error.message)
             raise CannotObserve("anything in a browser", "this machine", reason) from error
         if self._shares_lab:
             priority.raise_autogroup_priority(self._chromium)

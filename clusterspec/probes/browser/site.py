@@ -18,7 +18,7 @@ if TYPE_CHECKING:
 
     from playwright.sync_api import Cookie, Page
 
-    from clusterspec.jsonobjects import JsonObject
+    from clusterspec.core.jsonobjects import JsonObject
     from clusterspec.probes.browser.outcomes import Greeted, Refused
 
 OK, UNAUTHORIZED, FORBIDDEN = 200, 401, 403

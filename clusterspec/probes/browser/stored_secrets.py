@@ -8,7 +8,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from clusterspec.redaction import names
+from clusterspec.core.redaction import names
 
 if TYPE_CHECKING:
     from playwright.sync_api import Cookie

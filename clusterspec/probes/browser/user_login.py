@@ -2,12 +2,12 @@
 
 from contextlib import ExitStack
 
-from clusterspec.probes.browser._login.comparison import compare_sessions
-from clusterspec.probes.browser._login.driver import Driver
-from clusterspec.probes.browser._login.engine import Engine
-from clusterspec.probes.browser._login.observation import Observation
-from clusterspec.probes.browser._login.progress import Progress
-from clusterspec.probes.browser._login.request import PATIENCE_SECONDS, LoginRequest, Outcome
+from clusterspec.probes.browser.login_engine.comparison import compare_sessions
+from clusterspec.probes.browser.login_engine.driver import Driver
+from clusterspec.probes.browser.login_engine.engine import Engine
+from clusterspec.probes.browser.login_engine.observation import Observation
+from clusterspec.probes.browser.login_engine.progress import Progress
+from clusterspec.probes.browser.login_engine.request import PATIENCE_SECONDS, LoginRequest, Outcome
 from clusterspec.probes.browser.outcomes import Arrived
 from clusterspec.probes.browser.screens import Window
 

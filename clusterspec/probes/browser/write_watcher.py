@@ -11,12 +11,12 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 from urllib.parse import urljoin
 
-from clusterspec.jsonobjects import mapping_or_empty, parse_json
-from clusterspec.probes.browser._urls import format_url
+from clusterspec.core.jsonobjects import mapping_or_empty, parse_json
 from clusterspec.probes.browser.data_record import SAFE_METHODS, SOCKET, DataRecord, Write
 from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.urls import format_url
 from clusterspec.probes.web import barriers
-from clusterspec.probes.web._error_text import is_error_document
+from clusterspec.probes.web.error_text import is_error_document
 from clusterspec.probes.web.login_forms import parse_layout
 
 if TYPE_CHECKING:

@@ -7,19 +7,19 @@ from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network, ip_address, ip_network
 from typing import TYPE_CHECKING
 
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.findings.rules import (
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.findings.rules import (
     OBJECT_NEARLY_TOO_LARGE,
     POD_RANGE_NEARLY_FULL,
     POOL_NEARLY_FULL,
     QUOTA_NEARLY_FULL,
     TOO_MANY_PODS,
 )
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.fields import name_of
-from clusterspec.kube.objects import Objects, ref_of, running_pods
-from clusterspec.kube.quantities import parse_quantity
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import name_of
+from clusterspec.core.kube.objects import Objects, ref_of, running_pods
+from clusterspec.core.kube.quantities import parse_quantity
 from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure

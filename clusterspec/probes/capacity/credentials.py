@@ -9,12 +9,12 @@ from http import HTTPStatus
 
 from cryptography import x509
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
-from clusterspec.kube.fields import decode_data, name_of, namespace_of
-from clusterspec.kube.objects import Objects, ref_of
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.core.kube.fields import decode_data, name_of, namespace_of
+from clusterspec.core.kube.objects import Objects, ref_of
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api

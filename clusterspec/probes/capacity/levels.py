@@ -6,11 +6,11 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from itertools import combinations, pairwise
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.text import format_size
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import sort_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.text import format_size
 
 EXPIRED = Rule(
     "Expired",

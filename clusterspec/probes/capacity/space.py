@@ -7,13 +7,13 @@ node: both the file system's usage and the directory size against the volume's c
 import re
 from collections.abc import Iterator, Mapping
 
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import list_pvc_names
-from clusterspec.kube.fields import namespace_of
-from clusterspec.kube.objects import Objects, ref_of
-from clusterspec.kube.quantities import parse_quantity
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import namespace_of
+from clusterspec.core.kube.objects import Objects, ref_of
+from clusterspec.core.kube.pods import list_pvc_names
+from clusterspec.core.kube.quantities import parse_quantity
 from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve

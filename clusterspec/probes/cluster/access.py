@@ -10,7 +10,7 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import Any
 
-from clusterspec.jsonobjects import get_mapping, parse_json_object
+from clusterspec.core.jsonobjects import get_mapping, parse_json_object
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 

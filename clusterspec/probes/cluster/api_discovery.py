@@ -6,7 +6,7 @@ from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
 from http import HTTPStatus
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.cluster.resources import Served

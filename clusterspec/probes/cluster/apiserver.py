@@ -6,11 +6,11 @@ from dataclasses import dataclass, field
 from functools import partial
 from pathlib import Path
 
-from clusterspec._json_limits import load_json
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.text import take_start
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated
 from clusterspec.probes.vantage import Vantage
-from clusterspec.text import take_start
 
 _OK = 200
 _READY_BODY = "ok"

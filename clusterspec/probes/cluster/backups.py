@@ -12,11 +12,11 @@ from typing import TYPE_CHECKING
 
 from cronsim import CronSim, CronSimError
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
-from clusterspec.kube._status import parse_timestamp
-from clusterspec.kube.conditions import get_condition
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.core.kube.conditions import get_condition
+from clusterspec.core.kube.status import parse_timestamp
+from clusterspec.core.text import take_start
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.text import take_start
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

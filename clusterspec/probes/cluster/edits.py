@@ -6,7 +6,7 @@ that changes nothing does not update that time. Only metadata is requested, so S
 
 from collections.abc import Mapping
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import PAGE_SIZE, Api
 from clusterspec.probes.cluster.objects import Kind

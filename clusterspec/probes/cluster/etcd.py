@@ -7,11 +7,11 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_json_object
-from clusterspec.redaction._excerpts import redact_and_truncate
+from clusterspec.probes.web.bodies import read_json_object
 
 if TYPE_CHECKING:
     from pathlib import Path

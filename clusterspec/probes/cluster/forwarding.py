@@ -17,9 +17,9 @@ from typing import TYPE_CHECKING, Any
 import websocket
 from urllib3.util.ssltransport import SSLTransport
 
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes import contacts, deadlines
-from clusterspec.probes.cluster import _websockets, rights
+from clusterspec.probes.cluster import rights, websockets
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:
@@ -72,9 +72,9 @@ class Forwarded:
             rights.record_permissions(*list_required_permissions(self.namespace))
         path = f"/api/v1/namespaces/{self.namespace}/pods/{self.pod}/portforward?ports={port}"
         try:
-            tunnel = _websockets.open_websocket(self.api, description, path, timeout)
+            tunnel = websockets.open_websocket(self.api, description, path, timeout)
         except (websocket.WebSocketException, OSError) as error:
-            raise CannotObserve(description, self.name, _websockets.describe_error(error)) from None
+            raise CannotObserve(description, self.name, websockets.describe_error(error)) from None
         client_socket, relay_socket = socket.socketpair()
         client_socket.settimeout(deadlines.scale_timeout(timeout))
         threading.Thread(target=self._relay, args=(tunnel, relay_socket), daemon=True).start()

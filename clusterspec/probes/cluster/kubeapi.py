@@ -21,7 +21,14 @@ from urllib.parse import urlencode
 
 import urllib3
 
-from clusterspec.jsonobjects import JsonObject, format_json_excerpt, get_list, get_mapping, parse_json_object
+from clusterspec.core.jsonobjects import (
+    JsonObject,
+    format_json_excerpt,
+    get_list,
+    get_mapping,
+    parse_json_object,
+)
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes import deadlines, sent
 from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster import labs, request_timeout, rights
@@ -30,8 +37,7 @@ from clusterspec.probes.network import pools
 from clusterspec.probes.network.pools import ConnectionReuse, TimeLimitedVantage
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, TimedOut, Truncated, classify
 from clusterspec.probes.waiting import pause
-from clusterspec.probes.web._bodies import LimitExceeded, parse_json
-from clusterspec.redaction._excerpts import redact_and_truncate
+from clusterspec.probes.web.bodies import LimitExceeded, parse_json
 
 if TYPE_CHECKING:
     import socket

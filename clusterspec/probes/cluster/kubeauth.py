@@ -24,12 +24,12 @@ from urllib.parse import quote
 import kubernetes.client
 import kubernetes.config
 
-from clusterspec import userfiles
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.core import userfiles
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.core.text import encode_base64, take_end
 from clusterspec.probes import memory, sent
-from clusterspec.probes.cluster import _oidc_provider
+from clusterspec.probes.cluster import oidc_provider
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
-from clusterspec.text import encode_base64, take_end
 
 PLUGIN_TIMEOUT_SECONDS = 120.0
 """The timeout for a credential plugin, long enough to sign in with a browser."""
@@ -159,8 +159,8 @@ def _get_provider_token(config: Kubeconfig) -> str:
     name = get_mapping(config.user, "auth-provider").get("name")
     if name == "oidc":
         try:
-            return _format_bearer(_oidc_provider.get_id_token(config), "id-token")
-        except _oidc_provider.NotRenewed as error:
+            return _format_bearer(oidc_provider.get_id_token(config), "id-token")
+        except oidc_provider.NotRenewed as error:
             raise NoCredential(f"the OIDC id-token is missing or has expired, and {error}") from None
     provider = json.dumps(config.user["auth-provider"], default=str)
     with _lock:

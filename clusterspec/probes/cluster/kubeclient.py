@@ -11,8 +11,8 @@ from urllib.parse import SplitResult, unquote, urlsplit
 import kubernetes.client
 import urllib3
 
-from clusterspec import paths
-from clusterspec.kube.ports import API_PORT
+from clusterspec.core import paths
+from clusterspec.core.kube.ports import API_PORT
 from clusterspec.probes import contacts, memory, sent
 from clusterspec.probes.cluster import kubeauth, labs
 from clusterspec.probes.cluster.kubeconfig import Kubeconfig
@@ -22,7 +22,7 @@ from clusterspec.probes.network.pools import ConnectionReuse, dial_from
 from clusterspec.probes.network.socks import Proxied
 from clusterspec.probes.network.verification import disable_strict_x509
 from clusterspec.probes.vantage import Limited, LocalVantage, Vantage
-from clusterspec.probes.web._bodies import limit_responses
+from clusterspec.probes.web.bodies import limit_responses
 
 # The client's types differ from those of its stubs.
 _client: Any = kubernetes.client

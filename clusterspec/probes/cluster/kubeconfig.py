@@ -17,7 +17,7 @@ from dataclasses import dataclass, field, replace
 from pathlib import Path
 from typing import cast
 
-from clusterspec.jsonobjects import JsonObject, get_list, mapping_or_empty
+from clusterspec.core.jsonobjects import JsonObject, get_list, mapping_or_empty
 from clusterspec.probes import memory
 from clusterspec.probes.cluster import kubefiles
 from clusterspec.probes.cluster.kubefiles import Unusable

@@ -7,8 +7,8 @@ from typing import Any, cast
 
 import yaml
 
-from clusterspec import userfiles
-from clusterspec.jsonobjects import JsonObject, get_mapping
+from clusterspec.core import userfiles
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
 
 MAX_FILE_BYTES = 16 * 2**20
 """The maximum file size in bytes."""

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._status import is_condition_true, parse_timestamp
-from clusterspec.kube.fields import namespace_and_name
-from clusterspec.kube.rollouts import RolloutStatus
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import namespace_and_name
+from clusterspec.core.kube.rollouts import RolloutStatus
+from clusterspec.core.kube.status import is_condition_true, parse_timestamp
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

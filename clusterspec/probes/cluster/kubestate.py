@@ -7,8 +7,8 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec.jsonobjects import JsonObject, get_mapping
-from clusterspec.kube._status import count_occurrences, parse_timestamp
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.kube.status import count_occurrences, parse_timestamp
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.kube._status import parse_timestamp
+from clusterspec.core.kube.status import parse_timestamp
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -11,9 +11,9 @@ import threading
 from collections import defaultdict
 from collections.abc import Callable, Collection, Mapping
 
-from clusterspec.jsonobjects import JsonObject
-from clusterspec.kube import selectors
-from clusterspec.kube.fields import namespace_of
+from clusterspec.core.jsonobjects import JsonObject
+from clusterspec.core.kube import selectors
+from clusterspec.core.kube.fields import namespace_of
 from clusterspec.probes.outcomes import CannotObserve
 
 LIST_PATH_PATTERN = re.compile(

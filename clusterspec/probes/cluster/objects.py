@@ -10,7 +10,7 @@ from collections.abc import Container, Iterator, Mapping
 from dataclasses import dataclass, field
 from typing import Any, NamedTuple
 
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.probes.cluster.kubeapi import Api, JsonObject
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently

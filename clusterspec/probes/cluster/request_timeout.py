@@ -6,7 +6,7 @@ import re
 from collections.abc import Generator
 from typing import NamedTuple
 
-from clusterspec import durations
+from clusterspec.core import durations
 
 ENV_VARIABLE = "CLUSTERSPEC_REQUEST_TIMEOUT"
 """Holds `--request-timeout`, so that pytest, its workers and other child processes inherit it."""

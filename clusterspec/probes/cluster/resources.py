@@ -3,8 +3,8 @@
 from dataclasses import dataclass
 from urllib.parse import quote
 
-from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping
-from clusterspec.kube.objects import qualify_kind
+from clusterspec.core.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping
+from clusterspec.core.kube.objects import qualify_kind
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.kubeobjects import Condition

@@ -1,6 +1,6 @@
 """Formats the rules of Roles and ClusterRoles as text."""
 
-from clusterspec.jsonobjects import JsonObject
+from clusterspec.core.jsonobjects import JsonObject
 
 
 def format_rbac_rule(rule: JsonObject) -> str:

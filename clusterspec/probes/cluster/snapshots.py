@@ -7,9 +7,9 @@ from collections.abc import Collection, Mapping
 from datetime import UTC, datetime
 from typing import Any, cast
 
-from clusterspec.jsonobjects import JsonObject
-from clusterspec.kube.fields import is_ours
-from clusterspec.kube.objects import ALL_NAMESPACES, Objects
+from clusterspec.core.jsonobjects import JsonObject
+from clusterspec.core.kube.fields import is_ours
+from clusterspec.core.kube.objects import ALL_NAMESPACES, Objects
 from clusterspec.probes.cluster import objects, rights
 from clusterspec.probes.cluster.api_discovery import discover_listable_kinds
 from clusterspec.probes.cluster.kubeapi import Api

@@ -5,10 +5,10 @@ from __future__ import annotations
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject
-from clusterspec.kube._pods import list_start_times
-from clusterspec.kube._status import is_condition_true
-from clusterspec.kube.conditions import get_condition
+from clusterspec.core.jsonobjects import JsonObject
+from clusterspec.core.kube.conditions import get_condition
+from clusterspec.core.kube.pods import list_start_times
+from clusterspec.core.kube.status import is_condition_true
 from clusterspec.probes.cluster import leadership
 
 if TYPE_CHECKING:

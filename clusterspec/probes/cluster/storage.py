@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import list_pvc_names
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.pods import list_pvc_names
 
 if TYPE_CHECKING:
     from collections.abc import Iterable, Mapping

@@ -13,7 +13,7 @@ from clusterspec.probes.cluster.rights import Right, record_permissions
 if TYPE_CHECKING:
     from pathlib import Path
 
-    from clusterspec.jsonobjects import JsonObject
+    from clusterspec.core.jsonobjects import JsonObject
     from clusterspec.probes.cluster.kubeapi import Api
     from clusterspec.probes.vantage import Vantage
 

@@ -9,10 +9,10 @@ from dataclasses import dataclass, field
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec._json_limits import load_json
-from clusterspec.jsonobjects import JsonObject, get_mapping
-from clusterspec.kube._status import parse_timestamp
-from clusterspec.kube.conditions import get_condition
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.kube.conditions import get_condition
+from clusterspec.core.kube.status import parse_timestamp
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 
 if TYPE_CHECKING:

@@ -7,10 +7,10 @@ from datetime import datetime, timedelta
 from http import HTTPStatus
 from typing import Any
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube import flux
-from clusterspec.kube.flux import FLUX_GROUP
-from clusterspec.kube.gitops import Revision
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube import flux
+from clusterspec.core.kube.flux import FLUX_GROUP
+from clusterspec.core.kube.gitops import Revision
 from clusterspec.probes.cluster import kubestate, objects
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api, format_api_error
 from clusterspec.probes.gitops.flux_troubles import classify_failure

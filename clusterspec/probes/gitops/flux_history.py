@@ -4,8 +4,8 @@ from collections.abc import Collection
 from dataclasses import dataclass
 from datetime import datetime
 
-from clusterspec.kube.flux import Kustomization
-from clusterspec.kube.gitops import BRANCH_REF_PREFIX, Revision
+from clusterspec.core.kube.flux import Kustomization
+from clusterspec.core.kube.gitops import BRANCH_REF_PREFIX, Revision
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.gitops import flux, git
 from clusterspec.probes.outcomes import CannotObserve

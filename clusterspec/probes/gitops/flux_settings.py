@@ -1,6 +1,6 @@
 """Read the Flux settings that a scenario needs to create a test GitRepository that works like the platform's own."""
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.gitops import flux
 

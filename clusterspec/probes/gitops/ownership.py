@@ -9,9 +9,9 @@ from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from fnmatch import fnmatchcase
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube import flux
-from clusterspec.kube._field_managers import INTERACTIVE_TOOLS
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube import flux
+from clusterspec.core.kube.field_managers import INTERACTIVE_TOOLS
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.objects import Kind

@@ -6,7 +6,7 @@ import re
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response

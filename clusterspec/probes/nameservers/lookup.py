@@ -3,11 +3,11 @@
 from ipaddress import ip_address
 from pathlib import Path
 
+from clusterspec.core.text import take_start
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.network import namespaces
 from clusterspec.probes.outcomes import CannotObserve, CannotResolve, NetworkFailure
 from clusterspec.probes.vantage import LocalVantage, NamespaceVantage, Vantage
-from clusterspec.text import take_start
 
 _NOT_FOUND = 2
 """The exit status of getent for an unknown name."""

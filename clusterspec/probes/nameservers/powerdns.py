@@ -12,14 +12,14 @@ from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._status import is_condition_true
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.status import is_condition_true
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.nameservers import zone
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.redaction._excerpts import redact_and_truncate
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

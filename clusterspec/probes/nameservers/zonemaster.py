@@ -6,8 +6,8 @@ import shlex
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec._json_limits import load_json
-from clusterspec.jsonobjects import JsonObject, mapping_or_empty, require_object_list
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.jsonobjects import JsonObject, mapping_or_empty, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

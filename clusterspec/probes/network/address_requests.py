@@ -5,7 +5,7 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.core.jsonobjects import get_list, get_mapping
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -8,18 +8,18 @@ from collections.abc import Callable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from clusterspec._json_limits import load_json
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.findings.rules import NOT_FOUND
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.redaction._excerpts import redact_and_truncate
 
 NO_AGENT = Rule(
     "NoAgent",

@@ -7,10 +7,10 @@ minutes, so this probe queries them directly.
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network.cilium import CILIUM_API_PATH
 from clusterspec.probes.outcomes import CannotObserve

@@ -8,10 +8,10 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec._json_limits import load_json
+from clusterspec.core.json_limits import load_json
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import fail_if_stalled
+from clusterspec.probes.web.bodies import fail_if_stalled
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -1,6 +1,6 @@
 """The ranges from which the pods of each node get their addresses."""
 
-from clusterspec.jsonobjects import get_mapping
+from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import Api

@@ -9,7 +9,7 @@ import re
 from ipaddress import IPv4Address, IPv6Address, ip_network
 from urllib.parse import urlsplit
 
-from clusterspec.text import parse_ip_address
+from clusterspec.core.text import parse_ip_address
 
 NAMES = ("HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy", "ALL_PROXY", "all_proxy")
 """The variables that make programs use a proxy. kubectl ignores ALL_PROXY, but curl and git do not."""

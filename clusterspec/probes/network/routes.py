@@ -6,8 +6,8 @@ import re
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any
 
-from clusterspec._json_limits import load_json
-from clusterspec.jsonobjects import require_object_list
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.jsonobjects import require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

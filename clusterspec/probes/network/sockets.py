@@ -7,14 +7,14 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, timedelta
 from ipaddress import IPv4Address, IPv6Address, ip_address
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.conditions import get_condition
-from clusterspec.kube.fields import labels_of, namespace_of
-from clusterspec.kube.objects import ref_of, running_pods
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import sort_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.conditions import get_condition
+from clusterspec.core.kube.fields import labels_of, namespace_of
+from clusterspec.core.kube.objects import ref_of, running_pods
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve

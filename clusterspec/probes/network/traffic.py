@@ -7,9 +7,9 @@ that node's test pod. The "next node" is the next in alphabetical order, wrappin
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import replace
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
 from clusterspec.probes import deadlines
 from clusterspec.probes.nameservers.search_list import Lookup
 from clusterspec.probes.network.greeting import TEST_POD_PORT

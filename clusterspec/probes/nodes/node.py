@@ -17,15 +17,15 @@ from typing import Any, Literal, NamedTuple
 from testinfra.backend.base import BaseBackend, CommandResult  # pyright: ignore[reportMissingTypeStubs]
 from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
 
-from clusterspec.jsonobjects import get_mapping
-from clusterspec.probes import _framing
+from clusterspec.core.jsonobjects import get_mapping
+from clusterspec.core.text import take_start
+from clusterspec.probes import framing
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.nodes import s6, talos
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.text import take_start
 
 _END_MARKER = "--end-of-probe--"
 _LINK = re.compile(r"^\d+: ([^:@]+)(?:@[^:]*)?: <([^>]*)> mtu (\d+)", re.MULTILINE)
@@ -77,7 +77,7 @@ class _PodBackend(BaseBackend):
 
     def run(self, command: str, *args: str, **_ignored: Any) -> CommandResult:
         vantage, prefix, timeout = self._run_settings
-        command, frame = self.get_command(command, *args), _framing.Frame()
+        command, frame = self.get_command(command, *args), framing.Frame()
         argv = ("/bin/sh", "-c", command)
         process = vantage.run(frame.wrap(prefix, argv, shell_path="/bin/sh"), timeout=timeout)
         process = frame.unwrap(replace(process, argv=(command,)), f"{self.NAME}://{self.hostname}")

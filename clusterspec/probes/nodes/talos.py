@@ -15,8 +15,8 @@ from datetime import timedelta
 from itertools import pairwise
 from typing import TYPE_CHECKING
 
-from clusterspec import durations
-from clusterspec.jsonobjects import get_mapping, parse_json_object
+from clusterspec.core import durations
+from clusterspec.core.jsonobjects import get_mapping, parse_json_object
 from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState

@@ -14,8 +14,8 @@ from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec._json_limits import load_first_json
-from clusterspec.jsonobjects import JsonObject, JsonShape, get_list, require_shape
+from clusterspec.core.json_limits import load_first_json
+from clusterspec.core.jsonobjects import JsonObject, JsonShape, get_list, require_shape
 from clusterspec.probes.nodes.talos import API_PORT
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated, classify
 

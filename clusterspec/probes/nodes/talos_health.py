@@ -10,10 +10,10 @@ from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.findings.rules import CORDONED, NOT_READY
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.findings.rules import CORDONED, NOT_READY
 from clusterspec.probes.nodes.talos_api import CLIENT_AUTH_ERROR, build_talosctl_command
 from clusterspec.probes.outcomes import CannotObserve
 

@@ -5,10 +5,10 @@ In every function, `server` is an HTTP client for Alertmanager and `prometheus` 
 
 from collections.abc import Iterable, Iterator, Mapping, Sequence
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability import routing, rules
 from clusterspec.probes.observability.prometheus import CONFIGURATION_REJECTED
 from clusterspec.probes.observability.routing import Matcher

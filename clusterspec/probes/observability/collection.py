@@ -6,9 +6,9 @@ The temporary namespaces of scenarios are ignored.
 import re
 from collections.abc import Collection, Iterable, Iterator
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability.logs import Question
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, parse_unix_time
 from clusterspec.probes.observability.shipping import NOT_COLLECTED, Pipeline, container_logs

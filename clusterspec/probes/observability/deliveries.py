@@ -7,10 +7,10 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
-from clusterspec._json_limits import load_json
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.json_limits import load_json
 from clusterspec.probes.observability import alertmanager
 from clusterspec.probes.observability.notifications import NOT_DELIVERED
 from clusterspec.probes.observability.servers import Failed, Server, sum_samples

@@ -12,18 +12,18 @@ from dataclasses import dataclass
 from itertools import chain
 from typing import NamedTuple
 
-from clusterspec.durations import extract_seconds
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.durations import extract_seconds
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import sort_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.text import pluralize
 from clusterspec.probes.observability import alertmanager, prometheus, promql, relabelling, routing, rules
 from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED, INHIBITED, SILENCED
 from clusterspec.probes.observability.intervals import WEEK_MINUTES, Week
 from clusterspec.probes.observability.relabelling import Dropped
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server, parse_unix_time
-from clusterspec.text import pluralize
 
 ALERT_DROPPED = Rule(
     "AlertDropped",

@@ -2,8 +2,8 @@
 
 from typing import NamedTuple
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
-from clusterspec.probes.observability import _warnings
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.probes.observability import query_warnings
 from clusterspec.probes.observability.servers import Sample, Server
 from clusterspec.probes.outcomes import CannotObserve
 
@@ -40,8 +40,8 @@ def fetch_result(server: Server, expression: str) -> QueryResult:
         raise server.unusable(path, response)
     return QueryResult(
         _parse_samples(get_mapping(body, "data"), expression),
-        _warnings.list_query_warnings(body),
-        _warnings.find_gap(body, server.object, server.vantage.name),
+        query_warnings.list_query_warnings(body),
+        query_warnings.find_gap(body, server.object, server.vantage.name),
     )
 
 

@@ -11,11 +11,11 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Any
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import deduplicate_findings, sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, JsonShape, get_list, get_mapping, require_shape
-from clusterspec.kube._pods import is_pod_ready
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import deduplicate_findings, sort_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import JsonObject, JsonShape, get_list, get_mapping, require_shape
+from clusterspec.core.kube.pods import is_pod_ready
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import rules
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server

@@ -6,11 +6,11 @@
 from collections.abc import Collection, Iterable, Iterator
 from functools import partial
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject
-from clusterspec.kube._pods import is_pod_ready
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject
+from clusterspec.core.kube.pods import is_pod_ready
 from clusterspec.probes.observability import prometheus, series
 from clusterspec.probes.observability.history import History, HistoryCache, VolumeReading
 from clusterspec.probes.observability.logs import Store

@@ -9,13 +9,13 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import Any, cast
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.findings.rules import NOT_FOUND
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability.servers import Server
-from clusterspec.probes.web._bodies import read_json_object
+from clusterspec.probes.web.bodies import read_json_object
 
 NO_DATA_SOURCE = Rule(
     "NoDataSource",

@@ -6,7 +6,7 @@ from dataclasses import dataclass
 from datetime import UTC, datetime, tzinfo
 from zoneinfo import ZoneInfo, ZoneInfoNotFoundError
 
-from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.core.jsonobjects import JsonObject, get_list
 from clusterspec.probes.outcomes import CannotObserve
 
 WEEK_MINUTES = frozenset(range(7 * 24 * 60))

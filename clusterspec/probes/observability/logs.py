@@ -8,11 +8,11 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from typing import Protocol
 
-from clusterspec.durations import extract_seconds
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, require_object_list
+from clusterspec.core.durations import extract_seconds
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, require_object_list
 from clusterspec.probes.observability.servers import Server, parse_unix_time, parse_yaml_config, sum_samples
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.web._bodies import parse_json
+from clusterspec.probes.web.bodies import parse_json
 
 _NANO = 10**9
 _PAGE_SIZE = 5000

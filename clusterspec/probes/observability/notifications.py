@@ -6,10 +6,10 @@
 from collections.abc import Iterator, Sequence
 from itertools import pairwise
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import get_list
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import get_list
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.servers import Server, format_duration
 from clusterspec.probes.outcomes import CannotObserve

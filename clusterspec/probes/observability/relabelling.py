@@ -5,7 +5,7 @@ import re
 from collections.abc import Iterable, Mapping
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject
+from clusterspec.core.jsonobjects import JsonObject
 from clusterspec.probes.observability.routing import compile_go_regex
 
 _REFERENCE = re.compile(r"\$(?:(\$)|\{(\w+)\}|(\w+))")

@@ -11,15 +11,15 @@ from collections.abc import Iterator
 from dataclasses import dataclass, replace
 from typing import TYPE_CHECKING
 
-from clusterspec.durations import extract_seconds
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import get_mapping
+from clusterspec.core.durations import extract_seconds
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import get_mapping
+from clusterspec.core.text import format_size
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs
 from clusterspec.probes.observability.servers import Server, format_duration, sum_samples
-from clusterspec.text import format_size
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

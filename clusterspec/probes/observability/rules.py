@@ -11,10 +11,10 @@ from dataclasses import dataclass
 from pathlib import PurePosixPath
 from typing import TYPE_CHECKING
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.prometheus import NOT_LOADED
 from clusterspec.probes.observability.servers import (

@@ -16,21 +16,21 @@ from urllib.parse import urlencode
 
 import yaml
 
-from clusterspec import durations
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import deduplicate_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.findings.rules import NOT_FOUND
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
-from clusterspec.kube._pods import is_pod_ready, list_pvc_names, resolve_target_port
+from clusterspec.core import durations
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import deduplicate_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.findings.rules import NOT_FOUND
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
+from clusterspec.core.kube.pods import is_pod_ready, list_pvc_names, resolve_target_port
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.cluster.forwarding import Forwarded
-from clusterspec.probes.observability import _warnings
+from clusterspec.probes.observability import query_warnings
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import MAX_BULK_BYTES, fail_if_stalled, read_excerpt
+from clusterspec.probes.web.bodies import MAX_BULK_BYTES, fail_if_stalled, read_excerpt
 from clusterspec.probes.web.rules import UNANSWERED
-from clusterspec.redaction._excerpts import redact_and_truncate
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api
@@ -152,7 +152,7 @@ class Server:
             body = self._successful(path, reply).json()
         except ValueError:
             raise self.unusable(path, reply) from None
-        if gap := _warnings.find_gap(mapping_or_empty(body), self.object, self.vantage.name):
+        if gap := query_warnings.find_gap(mapping_or_empty(body), self.object, self.vantage.name):
             raise gap
         return body
 

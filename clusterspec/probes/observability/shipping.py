@@ -10,11 +10,13 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import is_pod_ready
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.pods import is_pod_ready
+from clusterspec.core.redaction.names import is_secret
+from clusterspec.core.text import decode_base64, take_start
 from clusterspec.probes import sent
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import retention
@@ -22,8 +24,6 @@ from clusterspec.probes.observability.logs import Line, Question, Store, Victori
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery.templates import list_secret_names
-from clusterspec.redaction.names import is_secret
-from clusterspec.text import decode_base64, take_start
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

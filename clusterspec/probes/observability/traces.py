@@ -12,13 +12,13 @@ from dataclasses import dataclass
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_json_object
+from clusterspec.probes.web.bodies import read_json_object
 
 if TYPE_CHECKING:
     from clusterspec.probes.observability.servers import Server

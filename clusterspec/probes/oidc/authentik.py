@@ -11,7 +11,7 @@ from collections.abc import Mapping
 from typing import Any
 from urllib.parse import quote, urljoin, urlsplit
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.oidc.relying_party import UNAUTHORIZED, match_reason
 from clusterspec.probes.oidc.signin import (
@@ -23,7 +23,7 @@ from clusterspec.probes.oidc.signin import (
 )
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
-from clusterspec.probes.web._csrf import is_csrf_message
+from clusterspec.probes.web.csrf import is_csrf_message
 
 _FLOW_PATH = re.compile(r"/if/flow/(?P<slug>[^/]+)/")
 _MAX_STAGES = 12

@@ -10,9 +10,9 @@ from dataclasses import dataclass, field
 from http import HTTPStatus
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc import codes, offers, pages
 from clusterspec.probes.oidc.entrances import (

@@ -5,10 +5,10 @@ from __future__ import annotations
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, cast
 
-from clusterspec.jsonobjects import JsonObject
+from clusterspec.core.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_json_object
+from clusterspec.probes.web.bodies import read_json_object
 from clusterspec.probes.web.http import Response
 
 if TYPE_CHECKING:

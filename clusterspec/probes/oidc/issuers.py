@@ -10,10 +10,10 @@ from urllib.parse import quote, urlsplit
 from joserfc import jwk
 from joserfc.errors import JoseError
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list
 from clusterspec.probes.oidc import discovery, keys, offers
 from clusterspec.probes.oidc.discovery import Discovery
 from clusterspec.probes.oidc.entrances import Entrance, Stranger, is_cluster_internal

@@ -16,7 +16,7 @@ from clusterspec.probes.oidc.signin import (
 )
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.web._csrf import is_csrf_message
+from clusterspec.probes.web.csrf import is_csrf_message
 
 _FORM = "kc-form-login"
 _MESSAGE_ELEMENTS = (

@@ -11,10 +11,10 @@ from joserfc.errors import JoseError
 from joserfc.jwk import KeySet
 from joserfc.util import urlsafe_b64decode
 
-from clusterspec.jsonobjects import JsonObject, get_list, parse_json_object
+from clusterspec.core.jsonobjects import JsonObject, get_list, parse_json_object
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_json_object
+from clusterspec.probes.web.bodies import read_json_object
 from clusterspec.probes.web.http import Response
 
 if TYPE_CHECKING:

@@ -6,7 +6,7 @@ from dataclasses import dataclass, field
 from html.parser import HTMLParser
 from urllib.parse import urlencode, urljoin, urlsplit
 
-from clusterspec.probes.web._login_labels import LOCAL_LOGIN
+from clusterspec.probes.web.login_labels import LOCAL_LOGIN
 
 SIGN_IN = re.compile(r"(?:sign|log)[ -]?(?:in|on)(?: (?:with|via|using|through) .+)?", re.IGNORECASE)
 """The whole label of a control that only a visitor without a session gets."""

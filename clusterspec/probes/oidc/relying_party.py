@@ -10,16 +10,16 @@ from http import HTTPStatus
 from typing import TYPE_CHECKING, Protocol, cast
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.jsonobjects import get_mapping, require_object_list
+from clusterspec.core.jsonobjects import get_mapping, require_object_list
+from clusterspec.core.text import encode_base64
 from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.web._bodies import parse_json
-from clusterspec.text import encode_base64
+from clusterspec.probes.web.bodies import parse_json
 
 if TYPE_CHECKING:
     from collections.abc import Mapping
 
-    from clusterspec.jsonobjects import JsonObject
+    from clusterspec.core.jsonobjects import JsonObject
     from clusterspec.probes.oidc.tokens import Revealed
     from clusterspec.probes.outcomes import NetworkFailure
     from clusterspec.probes.vantage import Vantage

@@ -9,13 +9,13 @@ from dataclasses import dataclass, field
 from typing import TYPE_CHECKING, Protocol
 from urllib.parse import quote_plus, urlencode
 
-from clusterspec.jsonobjects import JsonObject
+from clusterspec.core.jsonobjects import JsonObject
+from clusterspec.core.text import encode_base64
 from clusterspec.probes.describe import describe
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_json_object
+from clusterspec.probes.web.bodies import read_json_object
 from clusterspec.probes.web.http import Response
-from clusterspec.text import encode_base64
 
 if TYPE_CHECKING:
     from pathlib import Path

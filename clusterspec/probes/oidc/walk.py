@@ -10,7 +10,7 @@ from urllib.parse import urlencode, urlsplit
 
 from requests.cookies import RequestsCookieJar
 
-from clusterspec.jsonobjects import JsonObject, parse_json_object
+from clusterspec.core.jsonobjects import JsonObject, parse_json_object
 from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.outcomes import Malformed, NetworkFailure

@@ -5,11 +5,11 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_mapping
-from clusterspec.kube.conditions import get_condition
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.kube.conditions import get_condition
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

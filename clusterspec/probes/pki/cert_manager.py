@@ -6,9 +6,9 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._status import parse_timestamp, read_readiness
-from clusterspec.kube.fields import namespace_and_name
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import namespace_and_name
+from clusterspec.core.kube.status import parse_timestamp, read_readiness
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.pki import certificates

@@ -8,7 +8,7 @@ from datetime import UTC, datetime
 from pathlib import Path
 from typing import TYPE_CHECKING, Any
 
-from clusterspec.jsonobjects import get_list, get_mapping
+from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.probes import memory
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates, tls

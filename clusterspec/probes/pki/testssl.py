@@ -5,8 +5,8 @@ from __future__ import annotations
 from dataclasses import dataclass
 from typing import TYPE_CHECKING
 
-from clusterspec._json_limits import load_json
-from clusterspec.jsonobjects import require_object_list
+from clusterspec.core.json_limits import load_json
+from clusterspec.core.jsonobjects import require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import authorities
 

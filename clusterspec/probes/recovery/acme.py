@@ -15,11 +15,11 @@ from joserfc.errors import JoseError
 from joserfc.jwk import ECKey, RSAKey
 from joserfc.registry import HeaderParameter
 
-from clusterspec.jsonobjects import get_mapping
+from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_json_object
+from clusterspec.probes.web.bodies import read_json_object
 
 _ACME_JWS_HEADERS = {name: HeaderParameter(name, "str") for name in ("nonce", "url")}
 _MAX_NONCE_ATTEMPTS = 10

@@ -8,13 +8,13 @@ from collections.abc import Callable, Iterable, Iterator
 from dataclasses import replace
 from functools import cache, partial
 
-from clusterspec import text
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.findings.rules import QUOTA_EXCEEDED
-from clusterspec.jsonobjects import JsonObject, get_list
-from clusterspec.kube.objects import Objects, ref_of
+from clusterspec.core import text
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.findings.rules import QUOTA_EXCEEDED
+from clusterspec.core.jsonobjects import JsonObject, get_list
+from clusterspec.core.kube.objects import Objects, ref_of
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.workloads.rollouts import NextPod

@@ -12,14 +12,14 @@ from base64 import b64decode
 from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import list_container_statuses
-from clusterspec.kube.fields import decode_data, namespace_of
-from clusterspec.kube.objects import ref_of, running_pods
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import sort_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import decode_data, namespace_of
+from clusterspec.core.kube.objects import ref_of, running_pods
+from clusterspec.core.kube.pods import list_container_statuses
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.digests import short_sha256

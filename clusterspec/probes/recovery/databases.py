@@ -10,19 +10,19 @@ from collections.abc import Callable, Iterator, Sequence
 from dataclasses import dataclass, field, replace
 from datetime import UTC, datetime
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.fields import decode_data, name_of, namespace_of
-from clusterspec.kube.objects import Objects, ref_of, running_pods
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import decode_data, name_of, namespace_of
+from clusterspec.core.kube.objects import Objects, ref_of, running_pods
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes import refusals
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.recovery.templates import find_config_uses
 from clusterspec.probes.vantage import Vantage
-from clusterspec.redaction._excerpts import redact_and_truncate
 
 PASSWORD_REJECTED = Rule(
     "PasswordRejected",

@@ -14,13 +14,13 @@ from http import HTTPStatus
 from pathlib import Path
 from urllib.parse import urlencode, urlsplit
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import deduplicate_findings, sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
-from clusterspec.kube.fields import decode_data, name_of
-from clusterspec.kube.objects import Objects
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import deduplicate_findings, sort_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.core.kube.fields import decode_data, name_of
+from clusterspec.core.kube.objects import Objects
 from clusterspec.probes.cluster import rights, snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -29,7 +29,7 @@ from clusterspec.probes.recovery.templates import Template, containers_of
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous, http, redirects
-from clusterspec.probes.web._bodies import read_json_object
+from clusterspec.probes.web.bodies import read_json_object
 
 IMAGE_NOT_FOUND = Rule(
     "ImageNotFound",

@@ -18,13 +18,13 @@ import dns.exception
 import dns.tsig
 import dns.update
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import deduplicate_findings, sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.fields import decode_data, labels_of, namespace_of
-from clusterspec.kube.objects import Objects, ref_of
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import deduplicate_findings, sort_findings
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import decode_data, labels_of, namespace_of
+from clusterspec.core.kube.objects import Objects, ref_of
 from clusterspec.probes.nameservers import dns as names
 from clusterspec.probes.network.pinned import Pinned
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure

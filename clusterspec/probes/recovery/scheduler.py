@@ -9,14 +9,14 @@ from collections import defaultdict
 from collections.abc import Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 
-from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import list_container_statuses, list_host_ports, list_pvc_names
-from clusterspec.kube.conditions import get_condition
-from clusterspec.kube.fields import labels_of, name_of, namespace_of
-from clusterspec.kube.objects import Objects, ref_of, running_pods
-from clusterspec.kube.quantities import parse_quantity
-from clusterspec.kube.selectors import meets_requirement, selector_matches
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.conditions import get_condition
+from clusterspec.core.kube.fields import labels_of, name_of, namespace_of
+from clusterspec.core.kube.objects import Objects, ref_of, running_pods
+from clusterspec.core.kube.pods import list_container_statuses, list_host_ports, list_pvc_names
+from clusterspec.core.kube.quantities import parse_quantity
+from clusterspec.core.kube.selectors import meets_requirement, selector_matches
 
 _REQUIRED = "requiredDuringSchedulingIgnoredDuringExecution"
 _CORDON = {"key": "node.kubernetes.io/unschedulable", "effect": "NoSchedule"}

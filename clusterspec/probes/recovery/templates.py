@@ -4,12 +4,12 @@ from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Literal
 
-from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
-from clusterspec.kube._pods import list_pvc_names
-from clusterspec.kube.fields import labels_of, name_of, namespace_of
-from clusterspec.kube.objects import Objects, ref_of
-from clusterspec.kube.selectors import selector_matches
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import JsonObject, filter_mappings, get_list, get_mapping, mapping_or_empty
+from clusterspec.core.kube.fields import labels_of, name_of, namespace_of
+from clusterspec.core.kube.objects import Objects, ref_of
+from clusterspec.core.kube.pods import list_pvc_names
+from clusterspec.core.kube.selectors import selector_matches
 
 WORKLOAD_KINDS = ("Deployment", "StatefulSet", "DaemonSet", "CronJob")
 """The kinds that have a template."""

@@ -7,9 +7,9 @@ from dataclasses import dataclass, field
 from datetime import datetime, timedelta
 from typing import TYPE_CHECKING
 
-from clusterspec.durations import extract_timedelta
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._status import parse_timestamp, read_readiness
+from clusterspec.core.durations import extract_timedelta
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.status import parse_timestamp, read_readiness
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

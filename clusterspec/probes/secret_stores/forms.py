@@ -2,7 +2,7 @@
 
 import re
 
-from clusterspec.redaction.names import CREDENTIAL_PATTERN
+from clusterspec.core.redaction.names import CREDENTIAL_PATTERN
 
 NON_SECRET_VALUE = re.compile(
     r"|(/[\w.@-]+)+/?|true|false|yes|no|on|off|none|basic|bearer|ldap|login|oidc|plain|\d{1,7}[a-z]*"

@@ -11,7 +11,8 @@ from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from typing import Any
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, walk_strings
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, walk_strings
+from clusterspec.core.redaction import names
 from clusterspec.probes.cluster import objects
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -21,7 +22,6 @@ from clusterspec.probes.secret_stores.forms import (
     find_captures,
     holds_secret,
 )
-from clusterspec.redaction import names
 
 MIN_SECRET_LENGTH = 12
 """The minimum length of a value to search for, in characters. Shorter values may be ordinary words."""

@@ -4,7 +4,7 @@ import subprocess
 from collections.abc import Sequence
 from pathlib import Path
 
-from clusterspec import userfiles
+from clusterspec.core import userfiles
 from clusterspec.probes import memory, sent
 from clusterspec.probes.outcomes import CannotObserve
 

@@ -2,7 +2,7 @@
 
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import parse_json_object
+from clusterspec.core.jsonobjects import parse_json_object
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.secret_stores.vault import PORT, VaultRefused

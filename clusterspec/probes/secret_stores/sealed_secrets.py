@@ -18,8 +18,8 @@ from cryptography.hazmat.primitives.asymmetric import padding
 from cryptography.hazmat.primitives.asymmetric.rsa import RSAPrivateKey, RSAPublicKey
 from cryptography.hazmat.primitives.ciphers.aead import AESGCM
 
-from clusterspec.jsonobjects import JsonObject, get_mapping
-from clusterspec.kube.conditions import get_condition, is_observed
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.kube.conditions import get_condition, is_observed
 from clusterspec.probes.cluster import kubeobjects
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import CannotObserve

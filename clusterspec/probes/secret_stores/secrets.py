@@ -8,9 +8,9 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import list_start_times
-from clusterspec.kube._status import parse_timestamp
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.pods import list_start_times
+from clusterspec.core.kube.status import parse_timestamp
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.recovery.templates import list_secret_names
 

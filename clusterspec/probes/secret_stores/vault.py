@@ -19,14 +19,20 @@ import hvac
 import hvac.exceptions
 import requests
 
-from clusterspec._json_limits import JsonTooDeep
-from clusterspec.jsonobjects import JsonObject, format_json_excerpt, get_list, get_mapping, parse_json_object
+from clusterspec.core.json_limits import JsonTooDeep
+from clusterspec.core.jsonobjects import (
+    JsonObject,
+    format_json_excerpt,
+    get_list,
+    get_mapping,
+    parse_json_object,
+)
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.network.pools import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import LimitExceeded
-from clusterspec.redaction._excerpts import redact_and_truncate
+from clusterspec.probes.web.bodies import LimitExceeded
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -9,11 +9,11 @@ from http import HTTPStatus
 
 import requests
 
-from clusterspec.jsonobjects import JsonObject, get_mapping, parse_json_object
+from clusterspec.core.jsonobjects import JsonObject, get_mapping, parse_json_object
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.web import http
-from clusterspec.redaction._excerpts import redact_and_truncate
 
 
 class VaultReader:

@@ -3,7 +3,7 @@
 import hvac
 import requests
 
-from clusterspec.jsonobjects import mapping_or_empty, parse_json_object
+from clusterspec.core.jsonobjects import mapping_or_empty, parse_json_object
 from clusterspec.probes import sent
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.web import http

@@ -8,13 +8,13 @@ any other route may take over). A source IP allowlist is recorded in the same wa
 
 from collections.abc import Iterator, Mapping
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import list_pvc_names
-from clusterspec.kube.objects import ref_of
-from clusterspec.kube.routes import ingress_paths
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.objects import ref_of
+from clusterspec.core.kube.pods import list_pvc_names
+from clusterspec.core.kube.routes import ingress_paths
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve

@@ -5,7 +5,7 @@ Each reader returns flattened settings by object name, and raises CannotObserve 
 
 from collections import defaultdict
 
-from clusterspec.jsonobjects import JsonObject, get_list
+from clusterspec.core.jsonobjects import JsonObject, get_list
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.roles import format_rbac_rule

@@ -9,9 +9,9 @@ from datetime import UTC, datetime
 from typing import Any
 from urllib.parse import quote
 
-from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, require_shape
-from clusterspec.kube.fields import SCRATCH_NAME_PATTERN
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, require_shape
+from clusterspec.core.kube.fields import SCRATCH_NAME_PATTERN
 from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.settings.recorded import Settings, flatten_json
 

@@ -7,11 +7,11 @@ import re
 from collections.abc import Collection, Iterator, Mapping
 from typing import Any, cast
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.kube.fields import SCRATCH_NAME_PATTERN
-from clusterspec.redaction.names import is_secret
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.kube.fields import SCRATCH_NAME_PATTERN
+from clusterspec.core.redaction.names import is_secret
 
 Settings = Mapping[str, Mapping[str, str]]
 """Setting values by object name, then by key. Nested keys are joined with dots."""

@@ -4,7 +4,7 @@ from collections.abc import Iterable, Iterator
 from http import HTTPStatus
 from urllib.parse import quote, urlencode
 
-from clusterspec.findings.finding import Finding
+from clusterspec.core.findings.finding import Finding
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.strangers.visitor import DEFAULT_PASSWORD, SETUP_OPEN, SIGN_UP_OPEN, Visitor
 

@@ -3,10 +3,10 @@
 import re
 from collections.abc import Iterator
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject
 from clusterspec.probes.secret_stores.vault_reader import VaultReader
 
 BOUND_TO_EVERY_ACCOUNT = Rule(

@@ -14,17 +14,17 @@ from urllib.parse import urlsplit
 
 from requests.cookies import RequestsCookieJar
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import ANY_SHAPE, JsonShape, require_shape
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import ANY_SHAPE, JsonShape, require_shape
+from clusterspec.core.text import encode_base64
 from clusterspec.probes import refusals
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http, redirects
-from clusterspec.probes.web._bodies import MAX_BODY_BYTES, read_excerpt
-from clusterspec.probes.web._csrf import CSRF_EXPLANATION, is_csrf_rejection
-from clusterspec.text import encode_base64
+from clusterspec.probes.web.bodies import MAX_BODY_BYTES, read_excerpt
+from clusterspec.probes.web.csrf import CSRF_EXPLANATION, is_csrf_rejection
 
 SIGN_UP_OPEN = Rule(
     "SignUpOpen",

@@ -4,7 +4,7 @@ import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, get_mapping, parse_json_object
+from clusterspec.core.jsonobjects import JsonObject, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 

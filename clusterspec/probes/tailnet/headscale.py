@@ -13,7 +13,7 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlsplit
 
-from clusterspec.jsonobjects import JsonObject, require_object_list
+from clusterspec.core.jsonobjects import JsonObject, require_object_list
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Unreachable
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage

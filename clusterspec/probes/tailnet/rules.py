@@ -5,9 +5,9 @@ from dataclasses import dataclass
 from datetime import datetime, timedelta
 from ipaddress import ip_network
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
 from clusterspec.probes.network.routes import Hop, NoRoute
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted
 from clusterspec.probes.pki.tls import Handshake

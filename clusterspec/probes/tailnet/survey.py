@@ -4,7 +4,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass
 from datetime import UTC, datetime
 
-from clusterspec.findings.finding import Finding
+from clusterspec.core.findings.finding import Finding
 from clusterspec.probes.network import tcp
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.tailnet import rules

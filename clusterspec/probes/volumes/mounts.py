@@ -6,12 +6,12 @@ from collections import defaultdict
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
-from clusterspec.kube.fields import namespace_of
-from clusterspec.kube.objects import Objects, ref_of, running_pods
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, mapping_or_empty
+from clusterspec.core.kube.fields import namespace_of
+from clusterspec.core.kube.objects import Objects, ref_of, running_pods
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve

@@ -3,9 +3,9 @@
 import re
 from collections.abc import Iterator
 
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import JsonObject, mapping_or_empty
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import JsonObject, mapping_or_empty
 from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 from urllib3.exceptions import InsecureRequestWarning
 
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import MAX_BODY_BYTES
+from clusterspec.probes.web.bodies import MAX_BODY_BYTES
 
 if TYPE_CHECKING:
     from collections.abc import Mapping

@@ -10,8 +10,8 @@ from http import HTTPStatus
 from typing import Literal, NamedTuple
 from urllib.parse import parse_qs, urlsplit
 
-from clusterspec.probes.web._bodies import read_available, read_excerpt
-from clusterspec.probes.web._csrf import is_csrf_rejection
+from clusterspec.probes.web.bodies import read_available, read_excerpt
+from clusterspec.probes.web.csrf import is_csrf_rejection
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
 

@@ -7,14 +7,14 @@ import re
 from http import HTTPStatus
 from typing import TYPE_CHECKING
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rule import Rule
-from clusterspec.jsonobjects import get_mapping
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rule import Rule
+from clusterspec.core.jsonobjects import get_mapping
+from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
-from clusterspec.probes.web._bodies import read_json_object
-from clusterspec.redaction._excerpts import redact_and_truncate
+from clusterspec.probes.web.bodies import read_json_object
 
 if TYPE_CHECKING:
     from pathlib import Path

@@ -13,13 +13,13 @@ from urllib.parse import urlsplit
 import requests
 from requests.adapters import HTTPAdapter
 
+from clusterspec.core.redaction import excerpts
 from clusterspec.probes import deadlines
 from clusterspec.probes.describe import describe
 from clusterspec.probes.network.pools import TimeLimitedVantage, dial_from
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.pki import authorities
-from clusterspec.probes.web import _bodies, logins
-from clusterspec.redaction import _excerpts
+from clusterspec.probes.web import bodies, logins
 
 if TYPE_CHECKING:
     from pathlib import Path
@@ -50,7 +50,7 @@ class Response:
     body: bytes = b""
     seconds: float = field(default=0.0, compare=False)
     peer: str | None = None
-    truncation: _bodies.Truncation | None = field(default=None, repr=False)
+    truncation: bodies.Truncation | None = field(default=None, repr=False)
 
     @property
     def text(self) -> str:
@@ -64,10 +64,10 @@ class Response:
 
     def json(self) -> Any:
         """Return the body as JSON. Raises ValueError, or CannotObserve if it is truncated or nested too deeply."""
-        return _bodies.parse_json(self.body)
+        return bodies.parse_json(self.body)
 
     def __str__(self) -> str:
-        excerpt = " ".join(_excerpts.redact_and_truncate(_bodies.read_excerpt(self, 4800), 200).split())
+        excerpt = " ".join(excerpts.redact_and_truncate(bodies.read_excerpt(self, 4800), 200).split())
         note = f" ({self.truncation.reason})" if self.truncation else ""
         return f"HTTP {self.status} from {self.peer or 'the peer'}{note}" + (
             f": {describe(excerpt, 120)}" if excerpt else ""
@@ -76,7 +76,7 @@ class Response:
 
 def _raise_truncated(response: Response) -> bytes:
     reason = response.truncation.reason if response.truncation else "its body is incomplete"
-    raise _bodies.LimitExceeded(f"the response with HTTP {response.status}", because=reason)
+    raise bodies.LimitExceeded(f"the response with HTTP {response.status}", because=reason)
 
 
 @dataclass(frozen=True, slots=True, init=False)
@@ -87,12 +87,12 @@ class _TruncatedResponse(Response):
     """
 
     body: ClassVar[Any] = property(_raise_truncated, lambda _self, _body: None)  # pyright: ignore[reportIncompatibleVariableOverride]
-    truncation: _bodies.Truncation | None = None
+    truncation: bodies.Truncation | None = None
 
 
 def _load_whole_body(reply: requests.Response) -> None:
-    if truncation := _bodies.load_body(reply, _bodies.MAX_BULK_BYTES):
-        raise _bodies.LimitExceeded(f"the response with HTTP {reply.status_code}", because=truncation.reason)
+    if truncation := bodies.load_body(reply, bodies.MAX_BULK_BYTES):
+        raise bodies.LimitExceeded(f"the response with HTTP {reply.status_code}", because=truncation.reason)
 
 
 class _Adapter(HTTPAdapter):
@@ -171,7 +171,7 @@ def get(
     verify: bool | Path | None = None,
     headers: Mapping[str, str] = _NO_HEADERS,
     timeout: float = 10.0,
-    max_bytes: int = _bodies.MAX_BULK_BYTES,
+    max_bytes: int = bodies.MAX_BULK_BYTES,
 ) -> Response | NetworkFailure:
     """Send one GET request. See `request`."""
     return request(vantage, "GET", url, verify=verify, headers=headers, timeout=timeout, max_bytes=max_bytes)
@@ -189,7 +189,7 @@ def request(
     timeout: float = 10.0,
     jar: RequestsCookieJar | None = None,
     server: str = "",
-    max_bytes: int = _bodies.MAX_BULK_BYTES,
+    max_bytes: int = bodies.MAX_BULK_BYTES,
 ) -> Response | NetworkFailure:
     """Send one request and read the response within `timeout` seconds. Redirects are not followed.
 
@@ -206,7 +206,7 @@ def request(
         if bounded.expired:  # http.client accepts truncated headers, so the response may look complete
             reply.close()
             raise requests.Timeout
-        truncation = _bodies.load_body(reply, max_bytes, bounded)
+        truncation = bodies.load_body(reply, max_bytes, bounded)
 
     with (
         TimeLimitedVantage(vantage, timeout) as bounded,

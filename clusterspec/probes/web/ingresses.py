@@ -6,8 +6,8 @@ from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import JsonObject, get_mapping
-from clusterspec.kube import routes
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.kube import routes
 
 if TYPE_CHECKING:
     from clusterspec.probes.cluster.kubeapi import Api

@@ -12,11 +12,11 @@ from urllib.parse import parse_qsl
 
 import requests
 
-from clusterspec.jsonobjects import parse_json_object
+from clusterspec.core.jsonobjects import parse_json_object
+from clusterspec.core.redaction import names
+from clusterspec.core.text import decode_base64
 from clusterspec.probes import refusals
 from clusterspec.probes.refusals import NOT_SENT_AGAIN, Credential, Refusal
-from clusterspec.redaction import names
-from clusterspec.text import decode_base64
 
 _OTHER_REFUSALS = (
     # authentik returns {"detail": "Token invalid/expired"}.

@@ -14,7 +14,7 @@ from requests.cookies import RequestsCookieJar
 
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import barriers, http
-from clusterspec.probes.web._bodies import MAX_BODY_BYTES
+from clusterspec.probes.web.bodies import MAX_BODY_BYTES
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.redirects import Hop, last_hop
 

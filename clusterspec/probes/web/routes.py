@@ -3,7 +3,7 @@
 from collections.abc import Mapping
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api, is_forbidden
 from clusterspec.probes.outcomes import CannotObserve

@@ -1,6 +1,6 @@
 """HTTP rules that several modules share."""
 
-from clusterspec.findings.rule import Rule
+from clusterspec.core.findings.rule import Rule
 
 UNANSWERED = Rule(
     "NoAnswer",

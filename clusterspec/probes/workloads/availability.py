@@ -4,8 +4,8 @@ from collections.abc import Mapping
 from dataclasses import dataclass, field
 from typing import Literal
 
-from clusterspec.jsonobjects import JsonObject, get_mapping
-from clusterspec.kube.rollouts import RolloutStatus
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.kube.rollouts import RolloutStatus
 
 Kind = Literal["crash", "image", "configuration", "scheduling", "other"]
 Key = tuple[str, str, str]

@@ -18,9 +18,9 @@ from graphlib import CycleError, TopologicalSorter
 from typing import TYPE_CHECKING, Any, cast
 from urllib.parse import urlsplit
 
-from clusterspec.findings.ref import Ref
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube.fields import labels_of, name_of, namespace_and_name, namespace_of
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.fields import labels_of, name_of, namespace_and_name, namespace_of
 from clusterspec.probes.recovery.templates import list_secret_names
 
 if TYPE_CHECKING:

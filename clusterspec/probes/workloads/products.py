@@ -3,8 +3,8 @@
 import re
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping
-from clusterspec.kube._pods import is_pod_ready, list_pvc_names
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.kube.pods import is_pod_ready, list_pvc_names
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.outcomes import CannotObserve
 

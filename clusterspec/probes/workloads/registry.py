@@ -10,7 +10,7 @@ from functools import partial
 from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
 
-from clusterspec.jsonobjects import parse_json_object, require_object_list
+from clusterspec.core.jsonobjects import parse_json_object, require_object_list
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 

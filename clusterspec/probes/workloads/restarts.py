@@ -8,10 +8,10 @@ from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
 from typing import TYPE_CHECKING, Literal
 
-from clusterspec.jsonobjects import JsonObject, get_mapping
-from clusterspec.kube._pods import list_container_statuses
-from clusterspec.kube.conditions import get_condition
-from clusterspec.kube.fields import namespace_and_name
+from clusterspec.core.jsonobjects import JsonObject, get_mapping
+from clusterspec.core.kube.conditions import get_condition
+from clusterspec.core.kube.fields import namespace_and_name
+from clusterspec.core.kube.pods import list_container_statuses
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.outcomes import CannotObserve
 

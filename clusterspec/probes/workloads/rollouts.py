@@ -4,10 +4,10 @@ import re
 from collections.abc import Iterable
 from dataclasses import dataclass
 
-from clusterspec.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
-from clusterspec.kube.conditions import get_condition
-from clusterspec.kube.fields import namespace_and_name
-from clusterspec.kube.rollouts import RolloutStatus
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
+from clusterspec.core.kube.conditions import get_condition
+from clusterspec.core.kube.fields import namespace_and_name
+from clusterspec.core.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 

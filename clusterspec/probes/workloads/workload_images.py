@@ -5,7 +5,7 @@ from __future__ import annotations
 import re
 from typing import TYPE_CHECKING
 
-from clusterspec.jsonobjects import get_list
+from clusterspec.core.jsonobjects import get_list
 from clusterspec.probes.outcomes import CannotObserve
 
 if TYPE_CHECKING:

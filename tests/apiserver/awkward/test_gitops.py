@@ -6,16 +6,16 @@ from datetime import UTC, datetime, timedelta
 import jinja2
 import pytest
 
-from clusterspec import paths
-from clusterspec.health.gitops import custom_resources, settling
-from clusterspec.inventory import Gitops
-from clusterspec.kube.flux import get_tracked_branch as branch_of
+from clusterspec.check.health.gitops import custom_resources, settling
+from clusterspec.core import paths
+from clusterspec.core.kube.flux import get_tracked_branch as branch_of
+from clusterspec.journeys.shared.flux import UNKNOWN_LOGIN, Flux, ScratchFlux, filter_by_name
 from clusterspec.probes.gitops import flux, flux_history, git, ownership
-from clusterspec.resources import volumes
-from clusterspec.resources.namespaces import Scratch
-from clusterspec.resources.objects import make_run_labels
-from clusterspec.resources.run import RunIdentity
-from clusterspec.steps.vocabulary.flux import UNKNOWN_LOGIN, Flux, ScratchFlux, filter_by_name
+from clusterspec.target.inventory import Gitops
+from clusterspec.target.resources import volumes
+from clusterspec.target.resources.namespaces import Scratch
+from clusterspec.target.resources.objects import make_run_labels
+from clusterspec.target.resources.run import RunIdentity
 from tests.apiserver.objects import Namespace, condition
 
 URL = "ssh://git@git.example.org/cluster"
@@ -27,7 +27,7 @@ def test_scenario_git_sources_reference_credentials_without_copying_them(api, se
     key, hosts = tmp_path / "key", tmp_path / "hosts"
     key.write_text("the owner's key")
     hosts.write_text(git.generate_wrong_known_hosts())
-    templates = jinja2.Environment(loader=jinja2.FileSystemLoader(paths.PACKAGE / "steps/manifests"))
+    templates = jinja2.Environment(loader=jinja2.FileSystemLoader(paths.STEPS / "manifests"))
     scratch = Scratch(
         api, Namespace(server, "clusterspec-own").name, make_run_labels(RunIdentity("run-own")), templates
     )

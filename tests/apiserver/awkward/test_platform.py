@@ -4,11 +4,11 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec import rbac
 from clusterspec.probes.cluster import access, rights
 from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.secret_stores import external_secrets, literals, vault
 from clusterspec.probes.workloads import dependencies, rollouts
+from clusterspec.reports import rbac
 from clusterspec.runner.verdicts import Unsupported
 from clusterspec.steps.secrets import external_secrets as sentences
 from clusterspec.steps.secrets.vault import require_use

@@ -13,14 +13,15 @@ from bench.commits import __main__ as command
 from bench.commits import cases, repositories, results, trials, unseen_table, unseen_trials, workstation
 from bench.commits.cases import DEPOT, HARMFUL, HARMLESS, NOT_APPLIED, PLATFORM, SHOP, Case, Edit
 from bench.commits.results import INVENTORY, NETWORK, REFERENCE, Result, Verdict
-from clusterspec import inventory, paths
-from clusterspec.inventory.problem import UserError
+from clusterspec.core import paths
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.lab.lab import REPOSITORY
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.provisioning.lab.artifacts import conda
-from clusterspec.provisioning.lab.lab import REPOSITORY
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.model import Cause
-from clusterspec.verify import state_file
+from clusterspec.reports.record.model import Cause
+from clusterspec.target import inventory
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.programs import conda
+from clusterspec.verify.memory import state_file
 
 CASES = cases.load()
 SEEDS = {PLATFORM: REPOSITORY, SHOP: cases.HERE / SHOP, DEPOT: cases.HERE / DEPOT}

@@ -3,8 +3,8 @@
 from pathlib import Path
 
 from bench import roadmap
-from clusterspec.reports.substitutes import EvidenceKind
-from clusterspec.reports.whole_roadmap import count_holding
+from clusterspec.reports.evaluation.substitutes import EvidenceKind
+from clusterspec.reports.pages.whole_roadmap import count_holding
 
 ROOT = Path(__file__).parents[3]
 

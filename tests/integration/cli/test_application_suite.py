@@ -1,15 +1,16 @@
-"""A suite for one application needs no cluster, and a simple run imports little."""
+"""A suite for one application needs no cluster, and a simple run imports little, from a checkout and from a wheel."""
 
 import json
 import os
 import re
+import subprocess
 from dataclasses import dataclass
 from pathlib import Path
 
 import pytest
 
-from clusterspec import paths
-from tests import warm
+from clusterspec.core import paths
+from tests import warm, wheels
 from tests.apiserver.notes_app import NotesApp, reply, serve_notes, serve_notes_with_tls
 from tests.ports import free_port
 from tests.unit.probes.servers import Authority
@@ -17,9 +18,9 @@ from tests.unit.probes.servers import Authority
 REQUEST = 'When the client sends GET to "{extra.app.url}"; Then the response status is 200'
 HEAVY_MODULES = re.compile(
     r"(cryptography|dns|hvac|joserfc|kubernetes|playwright|rich|websocket)\b"
-    r"|clusterspec\.(tracing|changes\.|applications\.gitea|probes\.kubernetes|provisioning\.lab\.(lab|provider)"
-    r"|health\.(analysis|causes|pods|scenarios|snapshots\.live)|diagnosis\.(causes|chapters|snapshot)"
-    r"|faults\.(injection|kinds)|repository\.checking|steps\.vocabulary\.(any_|library\.browser_))"
+    r"|clusterspec\.(verify\.changes\.|probes\.(products\.gitea|kubernetes)|lab\.(lab|provider|faults\.(injection|kinds))"
+    r"|check\.(tracing|health\.(analysis|causes|pods|scenarios|snapshots\.live)|diagnosis\.(causes|chapters|snapshot))"
+    r"|bootstrap\.repository\.checking|journeys\.(shared\.any_|steps\.browser_))"
 )
 
 
@@ -28,9 +29,19 @@ class Suite:
     folder: Path
     app: NotesApp
     environment: dict[str, str]
+    installed_python: Path | None
+
+    def start(self, *words: str, start=warm.run):
+        """Run a module, from the checkout or from the installed wheel."""
+        if self.installed_python is None:
+            return start(words, cwd=self.folder, env=self.environment)
+        command = [self.installed_python, "-m", *words]
+        return subprocess.run(
+            command, cwd=self.folder, env=self.environment, capture_output=True, text=True, check=False
+        )
 
     def run(self, *words: str) -> tuple[int, str]:
-        process = warm.run(["clusterspec", *words], cwd=self.folder, env=self.environment)
+        process = self.start("clusterspec", *words)
         return process.returncode, process.stdout + process.stderr
 
     def write_feature(self, name: str, steps: str, tags: str = "") -> None:
@@ -47,18 +58,28 @@ class Suite:
         return {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
 
 
+@pytest.fixture(scope="module", params=["checkout", "wheel"])
+def installed_python(request, tmp_path_factory):
+    if request.param == "checkout":
+        return None
+    folder = tmp_path_factory.mktemp("venv")
+    wheels.install(wheels.build(tmp_path_factory.mktemp("dist")), folder)
+    return folder / "bin/python"
+
+
 @pytest.fixture
-def empty(tmp_path):
+def empty(tmp_path, installed_python):
     (tmp_path / "suite").mkdir()
     environment = os.environ | {
         "KUBECONFIG": str(tmp_path / "absent"),
         "XDG_STATE_HOME": str(tmp_path / "state"),
         "CLUSTERSPEC_CACHE": str(tmp_path / "cache"),
-        "PYTHONPATH": str(paths.ROOT),
+        "PYTHONPATH": "" if installed_python else str(paths.ROOT),
+        "PYTHONDONTWRITEBYTECODE": "",
         "TESTER_PASSWORD": "a-long-test-password",
     }
     with serve_notes() as app:
-        yield Suite(tmp_path / "suite", app, environment)
+        yield Suite(tmp_path / "suite", app, environment, installed_python)
 
 
 @pytest.fixture
@@ -180,7 +201,7 @@ def check_status(request, timeouts, status):
 """
     )
     suite.write_feature("own", f'{REQUEST.replace("200", "299")}; And the response body contains "Welcome"')
-    process = warm.run(["pytest"], cwd=suite.folder, env=suite.environment)
+    process = suite.start("pytest")
     assert suite.read_verdicts() == {"own": "pass"}, process.stdout
 
 
@@ -201,9 +222,9 @@ def test_a_passing_request_imports_no_heavy_package(suite):
         "import sys\nfrom clusterspec.cli import main\nassert main(['run', 'request']) == 0\n"
         "print(*sys.modules, file=sys.stderr)\n"
     )
-    process = warm.run_cold(["run_and_list"], cwd=suite.folder, env=suite.environment)
+    process = suite.start("run_and_list", start=warm.run_cold)
     assert process.returncode == 0, process.stdout + process.stderr
-    assert "clusterspec.steps.vocabulary.library.http_responses" in process.stderr.split()
+    assert "clusterspec.journeys.steps.http_responses" in process.stderr.split()
     assert [name for name in process.stderr.split() if HEAVY_MODULES.match(name)] == []
 
 
@@ -222,3 +243,19 @@ def check_link(target):
     suite.write_feature("link", 'Then the link leads to "/notes"')
     status, output = suite.run("run")
     assert (status, suite.read_verdicts()) == (0, {"link": "pass"}), output
+
+
+@pytest.mark.parametrize("command", ["pytest", "clusterspec run"])
+def test_a_fixture_of_an_installed_plugin_does_not_replace_ours(suite, tmp_path, command):
+    metadata = tmp_path / "site/tape-1.0.dist-info"
+    metadata.mkdir(parents=True)
+    (metadata / "METADATA").write_text("Metadata-Version: 2.1\nName: tape\nVersion: 1.0\n")
+    (metadata / "entry_points.txt").write_text("[pytest11]\ntape = tape\n")
+    (tmp_path / "site/tape.py").write_text(
+        "import pytest\nopen('loaded', 'w').close()\n@pytest.fixture\ndef record():\n    return {}\n"
+    )
+    suite.environment["PYTHONPATH"] = f"{tmp_path / 'site'}{os.pathsep}{suite.environment['PYTHONPATH']}"
+    suite.write_feature("front", REQUEST)
+    process = suite.start(*command.split(), start=warm.run_cold)
+    assert (suite.folder / "loaded").exists()
+    assert (process.returncode, suite.read_verdicts()) == (0, {"front": "pass"}), process.stdout

@@ -13,10 +13,10 @@ empty, suite = test_application_suite.empty, test_application_suite.suite  # fix
 HEADER = "import pytest\nfrom pytest_bdd import given, parsers, then\n"
 LOAD_ON_DEMAND = 'pytest_plugins = ["clusterspec.plugin"]\n'
 LOAD_EVERYTHING = f"""{LOAD_ON_DEMAND}
-from clusterspec import plugin
+from clusterspec.runner.loading import modules
 
 def pytest_addhooks(pluginmanager):
-    plugin.register(pluginmanager, plugin.ALL_PLUGINS)
+    modules.register(pluginmanager, modules.ALL_MODULES)
 """
 OWN_PRODUCTS = """
 @pytest.fixture

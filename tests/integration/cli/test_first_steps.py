@@ -6,7 +6,7 @@ import sys
 
 import pytest
 
-from clusterspec import paths
+from clusterspec.core import paths
 
 
 @pytest.mark.parametrize("needed", ["nobody-has-this", "pytest<1"])

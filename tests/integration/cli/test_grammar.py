@@ -8,9 +8,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import suites
 from clusterspec.cli import main, parser
 from clusterspec.cli.output import CommandResult, Status, run_handler
+from clusterspec.core import suites
 
 
 def test_with_json_nothing_else_reaches_standard_output(capfd):

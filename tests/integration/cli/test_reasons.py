@@ -7,10 +7,10 @@ import sys
 def test_validating_finding_reasons_imports_no_steps_or_product_probes():
     program = """
 import sys
-from clusterspec.cli.user_settings import known_reasons
-from clusterspec.findings import catalogue
-known_reasons(["TargetDown", "LoginMissing", "PartiallyFailed"])
-catalogue.rule_of("BuildFailed"), catalogue.rule_of("HealthCheckFailed"), catalogue.rule_of("NotFound")
+from clusterspec.cli.user_settings import parse_disabled_rules
+from clusterspec.core.findings import catalogue
+parse_disabled_rules(["TargetDown", "LoginMissing", "PartiallyFailed"])
+catalogue.find_rule("BuildFailed"), catalogue.find_rule("HealthCheckFailed"), catalogue.find_rule("NotFound")
 print(*sys.modules)
 """
     loaded = subprocess.run(
@@ -21,18 +21,18 @@ print(*sys.modules)
         "clusterspec.probes.observability",
         "clusterspec.probes.nodes.talos_health",
     )
-    assert "clusterspec.findings.rules" in loaded.split()
+    assert "clusterspec.core.findings.rules" in loaded.split()
     assert [name for name in loaded.split() if name.startswith(unneeded)] == []
 
 
 def test_the_modules_of_a_live_check_import_no_inventory_certificate_parser_or_dump_reader():
-    program = "import sys, clusterspec.cli.live, clusterspec.changes.fingerprints; print(*sys.modules)"
+    program = "import sys, clusterspec.cli.workflows.live, clusterspec.verify.changes.fingerprints; print(*sys.modules)"
     loaded = subprocess.check_output([sys.executable, "-c", program], text=True).split()
     unneeded = (
-        "clusterspec.inventory",
+        "clusterspec.target.inventory",
         "cryptography",
-        "clusterspec.health.snapshots.dumps",
-        "clusterspec.changes.suspects",
+        "clusterspec.check.health.snapshots.dumps",
+        "clusterspec.verify.changes.suspects",
     )
-    assert "clusterspec.health.snapshots.scrubbing" in loaded
+    assert "clusterspec.check.health.snapshots.scrubbing" in loaded
     assert [name for name in loaded if name.startswith(unneeded)] == []

@@ -9,7 +9,7 @@ import pytest
 from hatchling.builders.sdist import SdistBuilder
 from hatchling.builders.wheel import WheelBuilder
 
-from clusterspec import paths
+from clusterspec.core import paths
 
 FILES = (
     ".gitattributes",
@@ -28,7 +28,7 @@ def git(folder, *words):
 
 
 def commit_of(folder):
-    return runpy.run_path(str(folder / "clusterspec/paths.py"))["commit"]()
+    return runpy.run_path(str(folder / "clusterspec/core/paths.py"))["commit"]()
 
 
 def unpacked(file, folder):
@@ -46,7 +46,7 @@ def checkout(tmp_path, monkeypatch):
     folder = tmp_path / "a checkout"
     for name in ("clusterspec", "steps"):
         (folder / name).mkdir(parents=True)
-    for name in (*FILES, "clusterspec/paths.py"):
+    for name in (*FILES, "clusterspec/core/paths.py"):
         shutil.copy(paths.ROOT / name, folder / name)
     (folder / "clusterspec/commit.txt").write_text("$Format:%h$\n")
     (folder / "steps/a.py").touch()

@@ -11,7 +11,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import suites
+from clusterspec.core import suites
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.apiserver.notes_app import PASSWORD, NotesApp, serve_notes
 from tests.display import start_display

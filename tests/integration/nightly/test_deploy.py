@@ -12,12 +12,13 @@ from pathlib import Path
 import pytest
 import yaml
 
-from clusterspec import cli, suites
+from clusterspec import cli
 from clusterspec.cli.output import Status
-from clusterspec.inventory.nightly import Budgets
+from clusterspec.core import suites
 from clusterspec.nightly import command, memory, metrics, session
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
+from clusterspec.target.inventory.nightly import Budgets
 from tests.architecture.code import ROOT
 from tests.unit.nightly import example
 from tests.unit.nightly.test_channels import RED

@@ -4,7 +4,7 @@ import subprocess
 
 import pytest
 
-from clusterspec import paths
+from clusterspec.core import paths
 
 
 @pytest.mark.parametrize(

@@ -5,8 +5,8 @@ import subprocess
 import pytest
 import yaml
 
-from clusterspec import suites
-from clusterspec.runner import feature_files
+from clusterspec.core import suites
+from clusterspec.journeys.features import feature_files
 from clusterspec.testing import feature_of
 from tests.integration.nightly import git_suite
 from tests.integration.nightly.git_suite import MOUNT

@@ -4,8 +4,8 @@ import os
 from base64 import b64encode
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-from clusterspec import paths
-from clusterspec.reports import store
+from clusterspec.core import paths
+from clusterspec.reports.record import store
 from tests import warm
 from tests.unit.nightly.services import PUSH_TOKEN, services
 from tests.unit.probes.servers import Authority, serving

@@ -8,14 +8,14 @@ from typing import Any
 import pytest
 import tomli_w
 
-from clusterspec.inventory import load
 from clusterspec.nightly import configuration as orders
 from clusterspec.nightly.configuration import NightlyConfig, Refused
-from clusterspec.preflight.specification import Specification
-from clusterspec.provisioning.existing import ExistingProvider
-from tests.integration.preflight.test_preflight import SCENARIOS
-from tests.unit.discovery import paper
-from tests.unit.discovery.measure import LAB
+from clusterspec.nightly.preflight.specification import Specification
+from clusterspec.target.existing import ExistingProvider
+from clusterspec.target.inventory import load
+from tests.integration.nightly.preflight.test_preflight import SCENARIOS
+from tests.unit.cli.discovery import paper
+from tests.unit.cli.discovery.measure import LAB
 
 OTHER = "99999999-2222-4333-8444-555555555555"
 

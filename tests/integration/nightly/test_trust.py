@@ -10,10 +10,10 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.inventory import Bucket, Heartbeat, Issues
 from clusterspec.nightly import bucket, delivery, heartbeat, issues, notifications
-from clusterspec.provisioning.private_ca import trust_ca
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.inventory import Bucket, Heartbeat, Issues
+from clusterspec.target.private_ca import trust_ca
+from clusterspec.target.secret import Secret
 
 TOKEN = "pu5h9a8b7c6dtok"
 

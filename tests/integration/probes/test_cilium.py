@@ -1,4 +1,4 @@
-"""Tests that start programs; the related unit tests are in tests/unit/probes/test_cilium.py."""
+"""Tests that start programs; the related unit tests are in tests/unit/probes/network/test_cilium.py."""
 
 from types import SimpleNamespace
 

@@ -1,4 +1,4 @@
-"""Tests that start programs; the related unit tests are in tests/unit/probes/test_planned_applications.py."""
+"""Tests that start programs; the related unit tests are in tests/unit/probes/products/test_planned_applications.py."""
 
 import os
 from pathlib import Path
@@ -8,8 +8,8 @@ import pytest
 from clusterspec.probes.network.egress import Egress, probe_egress
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.resources.guests import RemotePrograms
-from clusterspec.resources.run import RunIdentity
+from clusterspec.target.resources.guests import RemotePrograms
+from clusterspec.target.resources.run import RunIdentity
 
 HERE = LocalVantage("here")
 
@@ -41,7 +41,7 @@ def test_egress_probe_is_unknown_if_the_tunnel_comes_back_up(programs):
 
 
 def test_the_next_run_stops_the_remote_program_of_a_killed_run(tmp_path, monkeypatch):
-    monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
+    monkeypatch.setattr("clusterspec.target.resources.guests._PARENT_DIRECTORY", str(tmp_path))
     guest = RemotePrograms(HERE, RunIdentity("a-0000aa")).make("sleep")
     guest.start("600")
     assert guest.shell("ls -l log").startswith("-rw-------")
@@ -54,6 +54,6 @@ def test_the_next_run_stops_the_remote_program_of_a_killed_run(tmp_path, monkeyp
 
 
 def test_a_missing_remote_program_is_named(tmp_path, monkeypatch):
-    monkeypatch.setattr("clusterspec.resources.guests._PARENT_DIRECTORY", str(tmp_path))
+    monkeypatch.setattr("clusterspec.target.resources.guests._PARENT_DIRECTORY", str(tmp_path))
     with pytest.raises(CannotObserve, match=r"no-such-program.*not installed"):
         RemotePrograms(HERE, RunIdentity("a-0000aa")).make("no-such-program")

@@ -9,7 +9,7 @@ import pytest
 from clusterspec.probes.nodes import node
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, ExecVantage, LocalVantage
-from clusterspec.resources.workload_actions import run_command
+from clusterspec.target.resources.workload_actions import run_command
 
 FAILING = ("sh", "-c", "printf answer; printf note >&2; exit 3")
 LOSSES = {

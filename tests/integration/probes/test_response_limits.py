@@ -21,13 +21,13 @@ from clusterspec.nightly import delivery
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.probes.web import _bodies, http, pages
+from clusterspec.probes.web import bodies, http, pages
 
 url, here = sys.argv[1], LocalVantage("here")
 api = Api(Path(sys.argv[2]), here)
-assert inspect.signature(http.get).parameters["max_bytes"].default == _bodies.MAX_BULK_BYTES
-_bodies.MAX_BULK_BYTES = 32 * 2**20
-get = functools.partial(http.get, here, timeout=300, max_bytes=_bodies.MAX_BULK_BYTES)
+assert inspect.signature(http.get).parameters["max_bytes"].default == bodies.MAX_BULK_BYTES
+bodies.MAX_BULK_BYTES = 32 * 2**20
+get = functools.partial(http.get, here, timeout=300, max_bytes=bodies.MAX_BULK_BYTES)
 used = int(Path("/proc/self/statm").read_text().split()[0]) * os.sysconf("SC_PAGE_SIZE")
 resource.setrlimit(resource.RLIMIT_AS, (used + 256 * 2**20,) * 2)
 checks = {

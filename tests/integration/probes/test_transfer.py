@@ -1,4 +1,4 @@
-"""Tests that start programs; the related unit tests are in tests/unit/probes/test_transfer.py."""
+"""Tests that start programs; the related unit tests are in tests/unit/probes/nameservers/test_transfer.py."""
 
 from collections.abc import Iterator
 from pathlib import Path
@@ -6,11 +6,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.probes.nameservers import transfer, zone
-from clusterspec.probes.nameservers.transfer import (
-    Record,
-    RefusedTransfer,
-    Transferred,
-)
+from clusterspec.probes.nameservers.transfer import Record, RefusedTransfer, Transferred
 from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.name_servers import ZONE, PowerDns, powerdns
 

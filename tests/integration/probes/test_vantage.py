@@ -6,14 +6,8 @@ from pathlib import Path
 import pytest
 
 from clusterspec.probes import vantage
-from clusterspec.probes.outcomes import (
-    CannotObserve,
-)
-from clusterspec.probes.vantage import (
-    ExecVantage,
-    Limited,
-    LocalVantage,
-)
+from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.vantage import ExecVantage, Limited, LocalVantage
 
 
 @pytest.mark.parametrize(

@@ -6,9 +6,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.reports import archive, store
-from clusterspec.reports.model import Run
-from clusterspec.reports.recorder import Recorder
+from clusterspec.reports.record import archive, store
+from clusterspec.reports.record.model import Run
+from clusterspec.reports.record.recorder import Recorder
 
 
 @pytest.fixture(autouse=True)

@@ -8,8 +8,8 @@ import pytest
 from playwright.sync_api import Browser, expect
 from playwright.sync_api import Page as Window
 
-from clusterspec.reports import unfinished, view
-from clusterspec.reports.model import Verdict
+from clusterspec.reports.pages import unfinished, view
+from clusterspec.reports.record.model import Verdict
 from tests.unit.reports.made import run, scenario
 from tests.unit.reports.pictures import chromium
 from tests.unit.reports.test_live import NOW, going, running, waiting

@@ -3,8 +3,8 @@
 from dataclasses import replace
 from pathlib import Path
 
-from clusterspec.reports.past import PastRun
-from clusterspec.runner.causes import reanalyze_causes
+from clusterspec.reports.record.past import PastRun
+from clusterspec.runner.evidence.causes import reanalyze_causes
 from tests.unit.reports import pictures, seven_faults
 from tests.unit.reports.test_nights import history, rendered, runs
 

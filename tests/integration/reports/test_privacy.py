@@ -8,11 +8,11 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import paths
+from clusterspec.core import paths
 from clusterspec.nightly.publication import publish_reports
-from clusterspec.reports import archive, store
-from clusterspec.reports.model import Run
-from clusterspec.reports.recorder import Recorder
+from clusterspec.reports.record import archive, store
+from clusterspec.reports.record.model import Run
+from clusterspec.reports.record.recorder import Recorder
 
 
 @pytest.fixture(autouse=True)

@@ -9,14 +9,14 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.reports.model import Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Verdict
 from tests.unit.reports.test_recorder import ROOT, saved
 
 KILLED = """
 import sys
 from pathlib import Path
-from clusterspec.reports.recorder import Recorder
+from clusterspec.reports.record.recorder import Recorder
 from tests.unit.reports.made import run, scenario
 recorder = Recorder(Path(sys.argv[1]))
 recorder.run_started(run(id="20251210T210411Z-00bb", finished=""))

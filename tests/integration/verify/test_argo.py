@@ -1,10 +1,13 @@
-"""`verify` and `check` on what a running Argo CD has written. tests/products/test_argocd.py renews the recordings."""
+"""`verify` and `check` on what a running Argo CD has written.
+
+tests/products/gitops/test_argocd.py renews the recordings.
+"""
 
 import pytest
 
-from clusterspec.reports import brief
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.exports import brief
 from tests.controllers import argocd_stories
 from tests.controllers.recording import Recording
 from tests.integration.verify.workstation import Workstation

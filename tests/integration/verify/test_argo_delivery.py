@@ -4,10 +4,10 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec import health
-from clusterspec.verify import argo_delivery
-from clusterspec.verify.change import Change
-from clusterspec.verify.revision import GitHistory, TargetCommit
+from clusterspec.check import health
+from clusterspec.verify.gitops import argo_delivery
+from clusterspec.verify.gitops.change import Change
+from clusterspec.verify.gitops.revision import GitHistory, TargetCommit
 from tests.apiserver.site import ago
 from tests.controllers.argocd_stories import CHART, manifest, settings
 from tests.unit.verify.story import Repository

@@ -6,15 +6,15 @@ from dataclasses import replace
 import pytest
 import yaml
 
-from clusterspec.reports.digest import DigestEntry, build_digest
-from clusterspec.reports.model import Cause
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.verify import _faults, verdict
-from clusterspec.verify.attribution import Attribution
-from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import BaselineRun
-from clusterspec.verify.revision import GitHistory
-from clusterspec.verify.watch import ClusterObservation
+from clusterspec.reports.evaluation.digest import DigestEntry, build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Cause
+from clusterspec.verify.gitops.revision import GitHistory
+from clusterspec.verify.memory.earlier import BaselineRun
+from clusterspec.verify.settling.watch import ClusterObservation
+from clusterspec.verify.verdicts import faults, verdict
+from clusterspec.verify.verdicts.attribution import Attribution
+from clusterspec.verify.verdicts.comparison import Comparison
 from tests.unit.verify.story import APPLIED_BY, Repository, recorded, shop, taken
 
 CRASH = Cause("Deployment shop/web", "CrashLoopBackOff")
@@ -102,7 +102,7 @@ def test_websites_broken_by_the_same_change_are_merged_into_one_problem(tmp_path
     seen = replace(build_digest(run, evaluate_run(run)), problems=problems)
     look = ClusterObservation(snapshot, comparison, run.scenarios, is_final=True)
     found = verdict.decide(verdict.Evidence(look, [seen], run.scenarios, GitHistory(tmp_path)))
-    [problem], _ = _faults.merge_by_fault(found.problems, [])
+    [problem], _ = faults.merge_by_fault(found.problems, [])
     assert problem.cause.affects == ("a.example.org", "b.example.org")
     assert problem.cause.effects[-1] == "Name c.example.org (c.example.org is down)"
     assert problem.cause.commit

@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.inventory.problem import UserError
-from clusterspec.provisioning import kubeconfig
-from clusterspec.provisioning.guard.contexts import Identities
-from clusterspec.verify import command
+from clusterspec.target import kubeconfig
+from clusterspec.target.guard.contexts import Identities
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.verify.settling import command
 
 TOKEN = "canary-of-the-kubeconfig"
 # Reports the context as the Python client finds it, and the content of each file that it was given.

@@ -2,12 +2,12 @@
 
 import pytest
 
-from clusterspec.changes.artifacts import CopyOperation
-from clusterspec.inventory.problem import UserError
-from clusterspec.kube.gitops import normalize_repository_url as identity
-from clusterspec.verify import delivery
-from clusterspec.verify.change import Change
-from clusterspec.verify.revision import GitHistory, TargetCommit
+from clusterspec.core.kube.gitops import normalize_repository_url as identity
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.verify.changes.artifacts import CopyOperation
+from clusterspec.verify.gitops import delivery
+from clusterspec.verify.gitops.change import Change
+from clusterspec.verify.gitops.revision import GitHistory, TargetCommit
 from tests.unit.verify.story import NEW, Repository
 
 

@@ -5,7 +5,7 @@ from functools import cache
 
 import pytest
 
-from clusterspec.health.causes import walk
+from clusterspec.check.health.causes import walk
 from tests.controllers.flux_stories import STORIES
 from tests.controllers.recording import Recording
 from tests.unit.verify.story import named, verified

@@ -2,10 +2,10 @@
 
 from types import SimpleNamespace
 
-from clusterspec.inventory import Issues
-from clusterspec.inventory.nightly import Nightly
-from clusterspec.provisioning.secret import Secret
-from clusterspec.verify.notifications import send_result
+from clusterspec.cli.workflows.notifications import send_result
+from clusterspec.target.inventory import Issues
+from clusterspec.target.inventory.nightly import Nightly
+from clusterspec.target.secret import Secret
 from tests.apiserver.site import ended
 from tests.unit.nightly.services import TOKEN, services
 from tests.unit.nightly.test_issues import Forge

@@ -7,8 +7,8 @@ from types import SimpleNamespace
 import pytest
 import yaml
 
-from clusterspec.reports.model import Cause, Scenario, Step, Verdict
-from clusterspec.verify import cron_runs
+from clusterspec.reports.record.model import Cause, Scenario, Step, Verdict
+from clusterspec.verify.settling import cron_runs
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.site import Site, ago
 from tests.integration.verify.workstation import Workstation

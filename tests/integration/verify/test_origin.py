@@ -5,9 +5,9 @@ import copy
 import pytest
 import yaml
 
-from clusterspec import changes
-from clusterspec.changes.origin import trace_finding
-from clusterspec.reports.model import Cause
+from clusterspec.reports.record.model import Cause
+from clusterspec.verify import changes
+from clusterspec.verify.changes.origin import trace_finding
 from tests.unit.verify.story import APPLIED_BY, Repository, shop, taken
 
 WEB = "Deployment shop/web"

@@ -11,9 +11,9 @@ import yaml
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clusterspec.reports.model import Cause, Scenario, Step, Verdict
-from clusterspec.verify import state_file
-from clusterspec.websites import promises
+from clusterspec.check.websites import promises
+from clusterspec.reports.record.model import Cause, Scenario, Step, Verdict
+from clusterspec.verify.memory import state_file
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago
 from tests.integration.verify.workstation import Workstation

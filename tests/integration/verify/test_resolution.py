@@ -5,9 +5,9 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.reports.model import Cause, Observation, Scenario, Step, Verdict
-from clusterspec.verify import state_file
-from clusterspec.websites import promises
+from clusterspec.check.websites import promises
+from clusterspec.reports.record.model import Cause, Observation, Scenario, Step, Verdict
+from clusterspec.verify.memory import state_file
 from tests.integration.verify.test_pushes import Operator, list_blame
 from tests.unit.verify.story import named
 

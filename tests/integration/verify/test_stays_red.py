@@ -10,9 +10,9 @@ import pytest
 from hypothesis import example, given, settings
 from hypothesis import strategies as st
 
-from clusterspec.reports.model import Cause, Scenario, Step, Verdict
-from clusterspec.verify import state_file
-from clusterspec.websites import promises
+from clusterspec.check.websites import promises
+from clusterspec.reports.record.model import Cause, Scenario, Step, Verdict
+from clusterspec.verify.memory import state_file
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended
 from tests.integration.verify.workstation import Workstation

@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.changes import runs
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.model import Cause, Scenario, Verdict
-from clusterspec.reports.recorder import Recorder
-from clusterspec.verify.baseline import Baseline
-from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import BaselineRun
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.record.model import Cause, Scenario, Verdict
+from clusterspec.reports.record.recorder import Recorder
+from clusterspec.verify.changes import runs
+from clusterspec.verify.memory.baseline import Baseline
+from clusterspec.verify.memory.earlier import BaselineRun
+from clusterspec.verify.verdicts.comparison import Comparison
 from tests.apiserver.objects import READY, container, waiting
 from tests.apiserver.site import Site, ago, ended, running
 from tests.unit.verify.story import NEW, OLD, Repository, flux, named, recorded, shop, taken, verified

@@ -8,8 +8,8 @@ import yaml
 from hypothesis import given, settings
 from hypothesis import strategies as st
 
-from clusterspec.reports.model import Cause, Hop, Observation, Scenario, Step, Verdict
-from clusterspec.websites.promises import HOSTS_RESPOND, STILL_SERVED
+from clusterspec.check.websites.promises import HOSTS_RESPOND, STILL_SERVED
+from clusterspec.reports.record.model import Cause, Hop, Observation, Scenario, Step, Verdict
 from tests.apiserver.objects import READY, condition, waiting
 from tests.apiserver.site import Site, ago
 from tests.integration.verify import workstation

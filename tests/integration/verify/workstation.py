@@ -5,20 +5,22 @@ import json
 from dataclasses import replace
 from datetime import UTC, datetime
 
-from clusterspec import changes, health
-from clusterspec.changes.key import HmacKey
-from clusterspec.kube.objects import ALL_NAMESPACES
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import codec, store
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.runner.scenario_dependencies import ScenarioDependencies
-from clusterspec.verify import _relevance, cron_runs, verdict
-from clusterspec.verify.baseline import Baseline
-from clusterspec.verify.carry_over import CarryOver
-from clusterspec.verify.earlier import COMPARED_WITH, NO_RUN, VERIFIED, BaselineRun
-from clusterspec.verify.revision import GitHistory, TargetCommit
-from clusterspec.verify.watch import ClusterObservation, ClusterReader, SettleWatcher
+from clusterspec.check import health
+from clusterspec.core.kube.objects import ALL_NAMESPACES
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record import codec, store
+from clusterspec.verify import changes
+from clusterspec.verify.changes.key import HmacKey
+from clusterspec.verify.gitops.revision import GitHistory, TargetCommit
+from clusterspec.verify.memory.baseline import Baseline
+from clusterspec.verify.memory.carry_over import CarryOver
+from clusterspec.verify.memory.earlier import COMPARED_WITH, NO_RUN, VERIFIED, BaselineRun
+from clusterspec.verify.scenario_dependencies import ScenarioDependencies
+from clusterspec.verify.settling import cron_runs
+from clusterspec.verify.settling.watch import ClusterObservation, ClusterReader, SettleWatcher
+from clusterspec.verify.verdicts import relevance, verdict
 from tests.controllers.recording import Moment
 from tests.unit.probes.test_waiting import FakeClock
 from tests.unit.verify.story import recorded
@@ -74,8 +76,8 @@ class Workstation:
             )
 
         found = decide()
-        if journeys and not any(_relevance.stops_scenarios(comparison, entry) for entry in found.problems):
-            blamed = _relevance.list_objects_with_open_problems(comparison, found.problems)
+        if journeys and not any(relevance.stops_scenarios(comparison, entry) for entry in found.problems):
+            blamed = relevance.list_objects_with_open_problems(comparison, found.problems)
             selected = {change.object for change in comparison.differences}.union(
                 *comparison.series.list_selected("conformance", blamed), comparison.scenarios_to_repeat
             )

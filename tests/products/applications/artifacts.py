@@ -10,11 +10,12 @@ from pathlib import Path
 
 import uv
 
-from clusterspec.provisioning.lab.artifacts import cache as caches
-from clusterspec.provisioning.lab.artifacts import debian, download, pins, processes, system
-from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.lab.artifacts import debian, pins, system
+from clusterspec.target.programs import cache as caches
+from clusterspec.target.programs import download, processes
+from clusterspec.target.programs.cache import default_root
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 from tests.products.applications.versions import DEBIAN_SERIES
 
 _HERE = Path(__file__).parent

@@ -12,9 +12,9 @@ from pathlib import Path
 from typing import Any
 from urllib.parse import urlencode
 
+from clusterspec.lab.artifacts import system
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import system
-from clusterspec.provisioning.lab.artifacts.cache import default_root
+from clusterspec.target.programs.cache import default_root
 from tests.products.applications import artifacts
 from tests.products.sso.sandbox import Sandbox
 

@@ -11,7 +11,7 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec import paths
+from clusterspec.core import paths
 from tests.products.applications.servers import API_KEY, PASSWORD, PORTS
 from tests.products.sso.sandbox import Sandbox
 

@@ -11,11 +11,12 @@ import subprocess
 import sys
 from pathlib import Path
 
-from clusterspec import paths
-from clusterspec.provisioning.image import _interpreter
-from clusterspec.provisioning.lab.artifacts import cache, mirrors, processes
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.core import paths
+from clusterspec.lab.artifacts import mirrors
+from clusterspec.lab.nightly_image import interpreter
+from clusterspec.target.programs import cache, processes
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 
 _PACKAGES = "ca-certificates git kmod libatomic1 make mount perl util-linux"
 _CREATE_REPOSITORY = f"""
@@ -63,10 +64,10 @@ def build_archive() -> Path:
             "pip",
             "download",
             "--quiet",
-            f"--python-version={_interpreter.VERSION}",
+            f"--python-version={interpreter.VERSION}",
             "--no-deps",
         ]
-        _interpreter.install(scratch / "python", log, Task(silent, "python", 1, 1))
+        interpreter.install(scratch / "python", log, Task(silent, "python", 1, 1))
         subprocess.run([*download, f"--requirement={lock}", f"--dest={scratch / 'wheels'}"], check=True)
         source = mirrors.prepare(scratch, log, lambda: None)
         (scratch / "repository.sh").write_text(_CREATE_REPOSITORY)
@@ -85,7 +86,7 @@ def build_archive() -> Path:
         {
             "repository": _CREATE_REPOSITORY.encode(),
             "lock": lock.read_bytes(),
-            "python": repr(_interpreter.list_packages()).encode(),
+            "python": repr(interpreter.list_packages()).encode(),
         }
     )
     return layout.store.obtain("container-base", key, build) / "root.tar"

@@ -14,8 +14,9 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import paths
-from clusterspec.provisioning.lab.artifacts import build, conda
+from clusterspec.core import paths
+from clusterspec.lab.artifacts import build
+from clusterspec.target.programs import conda
 from tests.products.container import base_image
 from tests.products.throwaway import debian, engine
 

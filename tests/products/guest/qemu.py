@@ -15,9 +15,9 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
+from clusterspec.lab.artifacts import mirrors, system, tools
+from clusterspec.lab.artifacts.system_path import SystemPath
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import mirrors, system, tools
-from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
 
 HERE = Path(__file__).parent
 TOOLS = {"qemu-system-x86_64": "qemu-system-x86"}

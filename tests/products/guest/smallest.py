@@ -14,20 +14,20 @@ from dataclasses import asdict, replace
 from pathlib import Path
 from typing import Any
 
-from clusterspec import paths
-from clusterspec.inventory import Strict, load
+from clusterspec.core import paths
+from clusterspec.lab import host_settings, topology
+from clusterspec.lab.artifacts.build import Artifacts
+from clusterspec.lab.lab import Lab
+from clusterspec.lab.provider import NAME_VARIABLE, LabPower, LabProvider
+from clusterspec.lab.units import discovery
 from clusterspec.probes import kubernetes
 from clusterspec.probes.leftovers import find_leftovers
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.converge import converge
-from clusterspec.provisioning.events import Console
-from clusterspec.provisioning.graph import Layer
-from clusterspec.provisioning.lab import host_settings, topology
-from clusterspec.provisioning.lab.artifacts.build import Artifacts
-from clusterspec.provisioning.lab.lab import Lab
-from clusterspec.provisioning.lab.provider import NAME_VARIABLE, LabPower, LabProvider
-from clusterspec.provisioning.lab.units import discovery
-from clusterspec.provisioning.provider import ProviderOptions
+from clusterspec.target.converge import converge
+from clusterspec.target.events import Console
+from clusterspec.target.graph import Layer
+from clusterspec.target.inventory import Strict, load
+from clusterspec.target.provider import ProviderOptions
 
 # The one emulated processor does a billion instructions a second.
 SLOW = Timeouts(within=600.0, every=5.0)

@@ -6,8 +6,8 @@ import tempfile
 import time
 from pathlib import Path
 
+from clusterspec.lab.artifacts import tools
 from clusterspec.probes.browser.session import Browser
-from clusterspec.provisioning.lab.artifacts import tools
 from tests.products.logins import further_sites  # noqa: F401 - adds its sites
 from tests.products.logins.recorder import SiteRecorder
 from tests.products.logins.sites import SITES

@@ -9,7 +9,7 @@ from collections.abc import Callable
 from contextlib import ExitStack, contextmanager
 from dataclasses import MISSING, dataclass, field, fields, replace
 
-from clusterspec.probes.browser._login.driver import Driver
+from clusterspec.probes.browser.login_engine.driver import Driver
 from clusterspec.probes.browser.screens import Window
 from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.vantage import LocalVantage

@@ -11,10 +11,10 @@ from functools import partial
 from pathlib import Path
 from unittest import mock
 
-from clusterspec import paths
+from clusterspec.core import paths
 from clusterspec.probes.browser.session import host_and_port_of
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.target.programs import conda
 from tests.products.applications import servers
 from tests.products.logins.recorder import Case
 from tests.products.sso import applications, providers

@@ -5,7 +5,8 @@ from __future__ import annotations
 import json
 import shutil
 
-from clusterspec.provisioning.lab.artifacts import conda, system
+from clusterspec.lab.artifacts import system
+from clusterspec.target.programs import conda
 from tests.products import built
 from tests.products.sso import artifacts
 from tests.products.sso.directory import CLIENT_SECRET, GROUP, SCOPES

@@ -6,10 +6,10 @@ from dataclasses import replace
 from functools import cache
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import build, debian, maven, pins, pythons, system
-from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.lab.artifacts import build, debian, maven, pins, pythons, system
+from clusterspec.target.programs.cache import default_root
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 
 _CANAILLE = pins.PythonTree("canaille", "canaille", "0.3.6", Path(__file__).with_name("canaille.lock"), ())
 _DEBIAN_SERIES = {

@@ -12,7 +12,7 @@ from uuid import uuid4
 from cryptography.hazmat.primitives.asymmetric import rsa
 from cryptography.hazmat.primitives.serialization import Encoding, NoEncryption, PrivateFormat, PublicFormat
 
-from clusterspec.provisioning.lab.artifacts import build, system
+from clusterspec.lab.artifacts import build, system
 from tests.products.sso import artifacts
 from tests.products.sso.directory import (
     CLIENT_SECRET,

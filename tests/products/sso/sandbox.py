@@ -11,9 +11,9 @@ from contextlib import contextmanager
 from pathlib import Path
 from string import Template
 
+from clusterspec.lab.artifacts import system
 from clusterspec.probes.network import namespaces
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab.artifacts import system
 from tests.products.conftest import certificate
 from tests.products.sso import artifacts
 from tests.unit.probes.servers import Authority

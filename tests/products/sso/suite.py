@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec import paths
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.core import paths
+from clusterspec.target.programs import conda
 from tests.apiserver import server
 from tests.products.sso.directory import PASSWORD, TOTP_SEED
 from tests.products.sso.sandbox import Sandbox

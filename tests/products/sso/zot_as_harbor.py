@@ -11,10 +11,7 @@ from pathlib import Path
 
 from playwright.sync_api import Page
 
-from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.applications.harbor import api as harbor_api
 from clusterspec.cli import main
-from clusterspec.fixtures.building import RecordingProvider
 from clusterspec.probes.browser.outcomes import Greeted, Stuck
 from clusterspec.probes.browser.site import (
     FORBIDDEN,
@@ -31,6 +28,9 @@ from clusterspec.probes.browser.site import (
 from clusterspec.probes.oidc.relying_party import Account, build_response_error
 from clusterspec.probes.oidc.walk import LoginSession
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.products.catalogue import APPLICATIONS
+from clusterspec.probes.products.harbor import api as harbor_api
+from clusterspec.runner.building import RecordingProvider
 
 # zot accepts a session cookie only together with the header that its web UI sends.
 _UI_HEADER = {"X-ZOT-API-CLIENT": "zot-ui"}

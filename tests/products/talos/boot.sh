@@ -1,5 +1,5 @@
 #!/bin/sh
-# PID 1 of a lab machine that becomes Talos' init, in container mode. provisioning/lab/scripts/power_on.sh starts it.
+# PID 1 of a lab machine that becomes Talos' init, in container mode. clusterspec/lab/scripts/power_on.sh starts it.
 #   $1 the root folder, with all programs; HOST, LAB, USERDATA and STARTER (the id of the test's process) are variables
 # When machined ends, it kills every process and unmounts all that it sees. So it must see nothing of this machine.
 set -eu

@@ -16,16 +16,16 @@ from collections.abc import Iterator, Mapping, Sequence
 from contextlib import contextmanager
 from pathlib import Path
 
-from clusterspec import paths
+from clusterspec.core import paths
+from clusterspec.lab import machine, network
+from clusterspec.lab.artifacts import system, tools
+from clusterspec.lab.artifacts.system_path import SystemPath
+from clusterspec.lab.images import libraries
+from clusterspec.lab.topology import Host, Network, Nic, Topology
 from clusterspec.probes.nodes import talos_api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import NamespaceVantage
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab import machine, network
-from clusterspec.provisioning.lab.artifacts import system, tools
-from clusterspec.provisioning.lab.artifacts.system_path import SystemPath
-from clusterspec.provisioning.lab.images import libraries
-from clusterspec.provisioning.lab.topology import Host, Network, Nic, Topology
 from tests.products import built
 
 BOOT = Path(__file__).with_name("boot.sh")

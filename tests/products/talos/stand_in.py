@@ -17,11 +17,11 @@ from ipaddress import IPv4Address
 from pathlib import Path
 from typing import Any
 
-from clusterspec.inventory import Node
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes.talos import API_PORT
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.waiting import Timeouts, eventually
+from clusterspec.target.inventory import Node
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.server import ApiServer, started
 from tests.products import built

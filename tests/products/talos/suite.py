@@ -9,8 +9,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec import paths
-from clusterspec.inventory import Node
+from clusterspec.core import paths
+from clusterspec.target.inventory import Node
 from tests import warm
 from tests.apiserver.server import ApiServer
 from tests.products import built

@@ -6,9 +6,10 @@ from collections.abc import Sequence
 from functools import cache
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import cache as caches
-from clusterspec.provisioning.lab.artifacts import mirrors, processes
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
+from clusterspec.lab.artifacts import mirrors
+from clusterspec.target.programs import cache as caches
+from clusterspec.target.programs import processes
+from clusterspec.target.programs.cache_layout import CacheLayout
 
 _SUITE = "trixie"
 _PACKAGES = (

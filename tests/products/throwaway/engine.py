@@ -12,10 +12,11 @@ from contextlib import AbstractContextManager, contextmanager
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec import paths
+from clusterspec.core import paths
+from clusterspec.lab import machine
+from clusterspec.lab.artifacts import pins, tools
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.provisioning.lab import machine
-from clusterspec.provisioning.lab.artifacts import conda, pins, tools
+from clusterspec.target.programs import conda
 from tests.products import built
 from tests.products.throwaway import debian
 from tests.products.throwaway.production import RESOLVER, Production, start_production

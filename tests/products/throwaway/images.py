@@ -8,12 +8,13 @@ from dataclasses import dataclass
 from functools import cache
 from pathlib import Path, PurePosixPath
 
-from clusterspec.provisioning.lab.artifacts import build, conda, pins
-from clusterspec.provisioning.lab.artifacts import cache as caches
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.lab.images import definitions, layout, seed
-from clusterspec.provisioning.lab.images.staging import ImageSources
+from clusterspec.lab.artifacts import build, pins
+from clusterspec.lab.images import definitions, layout, seed
+from clusterspec.lab.images.staging import ImageSources
+from clusterspec.target.programs import cache as caches
+from clusterspec.target.programs import conda
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 from tests.products import built
 from tests.products.sso.artifacts import install_keycloak
 from tests.products.throwaway import debian

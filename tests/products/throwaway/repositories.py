@@ -12,11 +12,12 @@ from typing import Any
 
 import yaml
 
-from clusterspec.provisioning.lab.artifacts import build, conda, pins
-from clusterspec.provisioning.lab.artifacts.cache import default_root
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
-from clusterspec.provisioning.lab.artifacts.toolchain import find
+from clusterspec.lab.artifacts import build, pins
+from clusterspec.lab.artifacts.toolchain import find
+from clusterspec.target.programs import conda
+from clusterspec.target.programs.cache import default_root
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 from tests.products import built
 
 SAMPLES = Path(__file__).with_name("samples")

@@ -8,8 +8,8 @@ import sys
 from dataclasses import dataclass
 from pathlib import Path
 
-from clusterspec.reports import store
-from clusterspec.reports.model import Run, Scenario
+from clusterspec.reports.record import store
+from clusterspec.reports.record.model import Run, Scenario
 from tests.products.throwaway.engine import HERE, NODE_IMAGE, Engine
 
 SHORT_WATCH = 'min_uptime = "20s"\n'

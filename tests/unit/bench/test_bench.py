@@ -2,7 +2,7 @@
 
 from bench import logins
 from bench.outage import outage
-from clusterspec.provisioning.events import Outcome, PhaseEvent
+from clusterspec.target.events import Outcome, PhaseEvent
 
 
 def phase(unit: str, started: float, seconds: float, build: str = "b") -> PhaseEvent:

@@ -6,8 +6,8 @@ from dataclasses import replace
 import pytest
 
 from bench.blind import incidents, scoring
-from clusterspec.findings.finding import Finding
-from clusterspec.inventory.problem import UserError
+from clusterspec.core.findings.finding import Finding
+from clusterspec.target.inventory.problem import UserError
 
 
 def planted(name, app):

@@ -8,7 +8,7 @@ from bench.blind import incidents
 from bench.corpus import figures, scores
 from bench.corpus.recording import Recording
 from bench.corpus.scores import ReportedFinding
-from clusterspec.findings.finding import Finding
+from clusterspec.core.findings.finding import Finding
 
 MEMORY = "014-memory-limit-too-low"
 KINDS = {

@@ -9,8 +9,8 @@ import pytest
 from bench.corpus import disguise, recorder, recording
 from bench.corpus.recording import CORPUS, Recording
 from bench.corpus.replay import NotRecorded, RecordedApi
-from clusterspec import health
-from clusterspec.inventory.problem import UserError
+from clusterspec.check import health
+from clusterspec.target.inventory.problem import UserError
 
 PASSWORD = "Xk3fQ9vT2mLp7wZ4"
 KEY_BODY = "MIGHAgEAMBMGByqGSM49AgEGCCqGSM49AwEHBG0wawIBAQQg7Zp1"

@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.cli import _application_suite
+from clusterspec.cli.workflows import application_suite
 from clusterspec.probes.web import pages
 from clusterspec.probes.web.http import Response
 
@@ -32,6 +32,6 @@ def test_feature_has_the_name_in_the_applications_own_title(
     response = Response(status, {"content-type": "text/html"}, f"<title>{title}</title>{body}".encode())
     monkeypatch.setattr(pages, "visit", lambda _vantage, _url: pages.Page(final_url, response))
 
-    draft = _application_suite.draft_application(URL, tmp_path / "inventory.toml", None, None)
+    draft = application_suite.draft_application(URL, tmp_path / "inventory.toml", None, None)
 
     assert f"Feature: {name} serves its users\n" in draft.feature

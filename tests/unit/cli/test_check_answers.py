@@ -8,13 +8,15 @@ from datetime import UTC, datetime
 import jsonschema
 import pytest
 
-from clusterspec import health
-from clusterspec.cli import main, reference
-from clusterspec.findings import catalogue
-from clusterspec.health import Ref
-from clusterspec.health.snapshot import UnreadLog
-from clusterspec.reports import brief, console, results
-from clusterspec.reports.digest import NextStep
+from clusterspec.check import health
+from clusterspec.check.health import Ref
+from clusterspec.check.health.snapshot import UnreadLog
+from clusterspec.cli import main
+from clusterspec.cli.results import reference
+from clusterspec.core.findings import catalogue
+from clusterspec.reports.evaluation.digest import NextStep
+from clusterspec.reports.exports import brief, results
+from clusterspec.reports.text import console
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ago, ended, running
 

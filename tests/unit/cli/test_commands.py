@@ -7,11 +7,13 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import paths, rbac
-from clusterspec.cli import lab_run, main, parser, report, run
-from clusterspec.reports.model import Verdict
-from tests.unit.provisioning.kubeconfigs import written
+from clusterspec.cli import main, parser
+from clusterspec.cli.commands import lab_run, report, run
+from clusterspec.core import paths
+from clusterspec.reports import rbac
+from clusterspec.reports.record.model import Verdict
 from tests.unit.reports import made
+from tests.unit.target.kubeconfig_files import written
 
 PLUGIN = 'pytest_plugins = ["clusterspec.plugin"]\n'
 FEATURE = """\

@@ -7,8 +7,8 @@ from pathlib import Path
 
 import yaml
 
-from clusterspec import paths
 from clusterspec.cli import COMMAND_GROUPS, main, parser
+from clusterspec.core import paths
 
 README = (paths.ROOT / "README.md").read_text(encoding="utf-8")
 

@@ -5,11 +5,11 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import paths
 from clusterspec.cli import COMMANDS, main, parser, parsing
 from clusterspec.cli.output import Failure, Status, run_handler
-from clusterspec.inventory.problem import Refusal, UserError
+from clusterspec.core import paths
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.target.inventory.problem import Refusal, UserError
 
 
 def leaves(below=None):

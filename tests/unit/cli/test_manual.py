@@ -9,16 +9,21 @@ from contextlib import redirect_stderr, redirect_stdout
 import pytest
 from pytest_bdd.steps import step_function_context_registry
 
-from clusterspec import paths, testing
+from clusterspec import testing
 from clusterspec.cli import main, parser, parsing
 from clusterspec.cli.output import EXIT_STATUS_DESCRIPTIONS
-from clusterspec.steps.vocabulary import any_object, any_website, restores, sentences
-from clusterspec.steps.vocabulary.library.declaration import LIBRARY
+from clusterspec.core import paths
+from clusterspec.journeys.shared import any_object, any_website, restores, sentences
+from clusterspec.journeys.steps.declaration import LIBRARY
 from tests.unit.cli.test_grammar import leaves
 
 PAGES = (
     *("README.md", "CONTRIBUTING.md", "SECURITY.md", "bench/README.md", "deploy/skills/clusterspec/SKILL.md"),
-    *(f"docs/{page.name}" for page in sorted((paths.ROOT / "docs").glob("*.md")) if page.stem != "findings"),
+    *(
+        str(page.relative_to(paths.ROOT))
+        for page in sorted((paths.ROOT / "docs").rglob("*.md"))
+        if page.stem != "findings"
+    ),
 )
 TEXTS = {name: (paths.ROOT / name).read_text(encoding="utf-8") for name in PAGES}
 BLOCK = re.compile(r"^ *```(\w*)\n(.*?)^ *```", re.DOTALL | re.MULTILINE)
@@ -27,7 +32,7 @@ CALL = re.compile(r"""(?:^|[\s(/])(clusterspec|make)(?:\)")? +(?!-)((?:"[^"]*"|[
 PARSER = parser()
 INCOMPLETE = re.compile(r"are required|expected one argument|^options:", re.MULTILINE)
 TARGETS = set(" ".join(re.findall(r"(?m)^([a-z][\w -]*):", (paths.ROOT / "Makefile").read_text())).split())
-COMMANDS, OWN = TEXTS["docs/commands.md"], TEXTS["docs/your-scenarios.md"]
+COMMANDS, OWN = TEXTS["docs/commands.md"], TEXTS["docs/journeys/your-scenarios.md"]
 
 
 def test_every_command_status_and_shared_option_is_in_the_reference():

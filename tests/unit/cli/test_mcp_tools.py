@@ -6,8 +6,8 @@ import pytest
 from pydantic import ValidationError
 
 from clusterspec.cli import parser
-from clusterspec.cli.mcp_tools import TOOLS, ServerConfig
-from clusterspec.provisioning import kubeconfig
+from clusterspec.cli.workflows.mcp_tools import TOOLS, ServerConfig
+from clusterspec.target import kubeconfig
 
 ARGUMENTS = {
     "check": {"namespace": "shop"},

@@ -7,18 +7,18 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec import paths
+from clusterspec.check.health.operators.failure_words import camel_case
+from clusterspec.check.health.scenarios import results
+from clusterspec.check.health.settings import acceptance
+from clusterspec.check.health.settings.expectations import Expectations
+from clusterspec.check.health.settings.reasons import is_known
 from clusterspec.cli import main
 from clusterspec.cli.output import Failure
 from clusterspec.cli.user_settings import parse_disabled_rules
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.order import deduplicate_findings, sort_findings
-from clusterspec.findings.ref import Ref
-from clusterspec.health.operators.failure_words import camel_case
-from clusterspec.health.scenarios import results
-from clusterspec.health.settings import acceptance
-from clusterspec.health.settings.expectations import Expectations
-from clusterspec.health.settings.reasons import is_known
+from clusterspec.core import paths
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.order import deduplicate_findings, sort_findings
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes.observability.alertmanager import ALERT_NOT_ROUTED
 
 TODAY = date(2030, 1, 1)
@@ -62,7 +62,7 @@ def test_unknown_reason_suggests_the_rules_that_quote_product_reasons(capsys):
 
 
 def test_the_failed_states_of_backup_tools_are_known():
-    kinds = tomllib.loads((paths.PACKAGE / "health/backups/tools.toml").read_text())["kind"]
+    kinds = tomllib.loads((paths.PACKAGE / "check/health/backups/tools.toml").read_text())["kind"]
     failed = (kind.get("failed", {}) for kind in kinds)
     states = {
         state for fields in failed for key in ("phase", "state") for state in fields.get(f"status.{key}", ())

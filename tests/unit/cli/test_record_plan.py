@@ -3,12 +3,12 @@
 import pytest
 from pytest_bdd.parser import Step as WrittenStep
 
-from clusterspec._recorder.plan import Planner
-from clusterspec._recorder.sentences import CLICK, Reference, Step, Trace, Value, Writer
-from clusterspec.fixtures._unbound_cleanups import find_unbound_cleanups
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.runner import library_steps
-from clusterspec.steps.vocabulary.library import browser_pages, http_requests
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.journeys.recorder.plan import Planner
+from clusterspec.journeys.recorder.sentences import CLICK, Reference, Step, Trace, Value, Writer
+from clusterspec.journeys.steps import browser_pages, http_requests
+from clusterspec.runner.linting import library_steps
+from clusterspec.runner.linting.unbound_cleanups import find_unbound_cleanups
 
 __all__ = ["browser_pages", "http_requests"]
 BASE, OWN = "https://app.example.org", "Test unique1234"

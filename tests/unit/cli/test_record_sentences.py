@@ -5,12 +5,12 @@ from unittest.mock import Mock
 
 import pytest
 
-from clusterspec._recorder.sentences import Reference, Step, Value, Writer, strip_possible_secrets
-from clusterspec._recorder.transcript import Event, Transcript
 from clusterspec.cli import main
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.steps.vocabulary.library.declaration import capture_quoted, unescape_quotes
-from clusterspec.steps.vocabulary.library.placeholders import expand_text
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.journeys.recorder.sentences import Reference, Step, Value, Writer, strip_possible_secrets
+from clusterspec.journeys.recorder.transcript import Event, Transcript
+from clusterspec.journeys.steps.declaration import capture_quoted, unescape_quotes
+from clusterspec.journeys.steps.placeholders import expand_text
 
 KNOWN, TYPED = "known-Secret-4711x", "typed-Secret-0815y"
 BASE = "https://notes.example.org"
@@ -111,7 +111,7 @@ def test_a_url_with_a_token_in_its_path_becomes_a_note(writer, path):
 
 
 def test_an_invalid_inventory_is_reported_by_its_key(tmp_path, monkeypatch, capsys):
-    monkeypatch.setattr("clusterspec.probes.browser._launch.describe_obstacle", lambda **_: "")
+    monkeypatch.setattr("clusterspec.probes.browser.launch.describe_obstacle", lambda **_: "")
     (tmp_path / "inventory.toml").write_text('[cluster]\nname = "app"\nprovider = "nothing"\n')
     assert main(["record", BASE, "--list", f"--inventory={tmp_path / 'inventory.toml'}"]) == 4
     assert "cluster.provider" in capsys.readouterr().err

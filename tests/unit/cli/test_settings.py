@@ -9,11 +9,11 @@ from pathlib import Path
 import pytest
 import tomli_w
 
+from clusterspec.check.diagnosis import website_rules
+from clusterspec.check.health.settings.acceptance import find_matching_entries
 from clusterspec.cli import main
-from clusterspec.diagnosis import website_rules
-from clusterspec.findings.catalogue import all_rules
-from clusterspec.health.settings.acceptance import find_matching_entries
-from clusterspec.inventory.cluster import Accepted
+from clusterspec.core.findings.catalogue import all_rules
+from clusterspec.target.inventory.cluster import Accepted
 
 MADE = "2020-01-01T10:00:00Z"
 ENTRY = {

@@ -5,9 +5,9 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.cli._watch import files
-from clusterspec.probes.browser import _launch
-from clusterspec.suites import Suite
+from clusterspec.cli.watch import files
+from clusterspec.core.suites import Suite
+from clusterspec.probes.browser import launch
 
 
 @pytest.fixture
@@ -43,7 +43,7 @@ def test_headed_browser_reports_a_missing_display_or_program(
     monkeypatch.delenv("WAYLAND_DISPLAY", raising=False)
     monkeypatch.setattr("sys.platform", "linux")
     monkeypatch.setattr("shutil.which", lambda name: name if name in programs else None)
-    assert _launch.describe_obstacle(headed=True) == obstacle
+    assert launch.describe_obstacle(headed=True) == obstacle
 
 
 @pytest.mark.parametrize(

@@ -1,6 +1,6 @@
 """The services that watch over nights, as their documentation and source describe them, on loopback.
 
-`tests/products/test_nightly_issues.py` runs the tests of issues against a real Gitea too.
+`tests/products/nightly/test_nightly_issues.py` runs the tests of issues against a real Gitea too.
 """
 
 import html

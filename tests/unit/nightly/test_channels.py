@@ -5,11 +5,11 @@ from typing import Any
 
 import pytest
 
-from clusterspec.inventory import Heartbeat
 from clusterspec.nightly import heartbeat, notifications
 from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.inventory import Heartbeat
+from clusterspec.target.secret import Secret
 from tests.unit.nightly.services import CHECK, TOKEN, Reply, Services
 
 GREEN = NightlyRun(

@@ -7,12 +7,12 @@ from typing import Any, cast
 
 import pytest
 
-from clusterspec import paths
-from clusterspec.inventory import Bucket, Credential, Heartbeat, Issues, Nightly, load
+from clusterspec.core import paths
 from clusterspec.nightly import bucket, delivery, heartbeat, issues, notifications
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.delivery import NotDelivered
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.inventory import Bucket, Credential, Heartbeat, Issues, Nightly, load
+from clusterspec.target.secret import Secret
 from tests.unit.nightly.services import CHECK, GATUS, LOST, TOKEN, TRICKLE, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED
 from tests.unit.probes.servers import Authority

@@ -6,14 +6,14 @@ from functools import partial
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from clusterspec.inventory import Credential, Heartbeat, InventoryErrors, load
-from clusterspec.nightly import _schedules, channels, heartbeat
-from clusterspec.nightly._statuses import build_statuses
+from clusterspec.nightly import channels, heartbeat, schedules
 from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import Outcome
-from clusterspec.provisioning.secret import Secret
-from clusterspec.reports.model import Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.nightly.statuses import build_statuses
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Verdict
+from clusterspec.target.inventory import Credential, Heartbeat, InventoryErrors, load
+from clusterspec.target.secret import Secret
 from tests.unit.nightly.services import CHECK, PUSH_TOKEN, Reply
 from tests.unit.nightly.test_channels import GREEN, RED
 from tests.unit.nightly.test_reporting import changed, order
@@ -127,7 +127,7 @@ def test_metric_series_persist_during_a_run_and_show_failure_if_it_records_nothi
 
 
 def test_the_first_run_of_a_schedule_reports_a_failure_if_it_records_nothing(config, watchers):
-    assert [*channels.report_outcome(_schedules.configure(config, ["apps"], None, 5), NO_RECORD)] == []
+    assert [*channels.report_outcome(schedules.configure(config, ["apps"], None, 5), NO_RECORD)] == []
     assert [is_up for is_up, _ in watchers.results] == [False]
     assert read_metric(config, "schedule_failing") == {("journeys", None): 1}
 
@@ -140,7 +140,7 @@ def test_maintenance_window_silences_the_alert_without_reporting_success(config,
 
 
 def test_a_schedule_shares_no_state_series_or_heartbeat_with_the_nightly_run(config, watchers):
-    frequent = _schedules.configure(config, ["apps/wiki"], None, 5)
+    frequent = schedules.configure(config, ["apps/wiki"], None, 5)
     report(config, ALL_PASS | {"login": FAIL})
     before = (
         config.memory.read_text(),
@@ -159,7 +159,7 @@ def test_a_schedule_shares_no_state_series_or_heartbeat_with_the_nightly_run(con
 
 
 def test_the_nightly_run_keeps_the_metrics_of_a_frequent_profile(config):
-    report(_schedules.configure(replace(config, tier="smoke"), [], None, 15), ALL_PASS)
+    report(schedules.configure(replace(config, tier="smoke"), [], None, 15), ALL_PASS)
     report(config, ALL_PASS)
     assert {tier for tier, _ in read_metric(config, "scenario_success")} == {"smoke", "conformance"}
 
@@ -167,8 +167,8 @@ def test_the_nightly_run_keeps_the_metrics_of_a_frequent_profile(config):
 def test_monitor_bound_to_a_schedule_gets_results_only_from_that_schedule(config, watchers):
     config = changed(config, features={"apps": Heartbeat("uptime-kuma", watchers.url, "wiki", "journeys")})
     report(config, ALL_PASS | {"login": FAIL})
-    report(_schedules.configure(config, ["apps"], "hourly", 60), ALL_PASS | {"login": FAIL})
-    report(_schedules.configure(config, ["apps"], None, 5), ALL_PASS)
+    report(schedules.configure(config, ["apps"], "hourly", 60), ALL_PASS | {"login": FAIL})
+    report(schedules.configure(config, ["apps"], None, 5), ALL_PASS)
     assert [is_up for is_up, _ in watchers.results] == [True]
 
 
@@ -257,7 +257,7 @@ def test_broken_feature_file_fails_only_the_monitors_of_that_feature(
 
 
 def test_a_schedule_notifies_only_after_consecutive_failures_but_its_monitor_gets_each(config, watchers):
-    frequent = _schedules.configure(changed(config, failure_threshold=2), ["apps/wiki"], None, 5)
+    frequent = schedules.configure(changed(config, failure_threshold=2), ["apps/wiki"], None, 5)
     notified = []
     for verdict in (PASS, FAIL, PASS, FAIL, FAIL, FAIL, PASS):
         watchers.hooks.clear()

@@ -8,11 +8,12 @@ import pytest
 import tomli_w
 import yaml
 
-from clusterspec import cli, paths
-from clusterspec.inventory import load
+from clusterspec import cli
+from clusterspec.core import paths
 from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
 from clusterspec.probes.secret_stores import printed
-from clusterspec.provisioning.existing import ExistingProvider
+from clusterspec.target.existing import ExistingProvider
+from clusterspec.target.inventory import load
 from tests.unit.nightly.test_features import write_suite
 
 UNIT = "clusterspec-nightly@core"

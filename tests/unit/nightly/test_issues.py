@@ -6,11 +6,11 @@ from typing import Any
 import pytest
 import requests
 
-from clusterspec.inventory import Issues
 from clusterspec.nightly import issues
 from clusterspec.nightly.delivery import NotDelivered
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.inventory import Issues
+from clusterspec.target.secret import Secret
 from tests.unit.nightly.services import READER, TOKEN, Services
 from tests.unit.nightly.test_channels import GREEN, RED
 

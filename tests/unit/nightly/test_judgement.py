@@ -7,20 +7,19 @@ from typing import Any, cast
 
 import pytest
 
-from clusterspec.faults.catalogue import discover
-from clusterspec.faults.fault import Fault
-from clusterspec.nightly import fault_injection
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.lab.faults.catalogue import discover
+from clusterspec.lab.faults.fault import Fault
+from clusterspec.nightly import fault_injection, gate
 from clusterspec.nightly.judged_run import NewRunTracker, evaluate_saved_run, evaluate_session
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.publication import publish_reports
 from clusterspec.nightly.session import ProcessResult
-from clusterspec.provisioning.target import Target
-from clusterspec.redaction.redactor import Redactor
 from clusterspec.reports import publish
-from clusterspec.reports.model import Cause, Run, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.verify import gate
-from tests.unit.faults.made import Recording
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Cause, Run, Verdict
+from clusterspec.target.target import Target
+from tests.unit.lab.faults.made import Recording
 from tests.unit.reports.made import pins, run, save, scenario
 
 GREEN = [scenario("a"), scenario("b")]

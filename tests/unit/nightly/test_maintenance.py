@@ -5,8 +5,8 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import paths
-from clusterspec.inventory import Inventory, InventoryErrors, load, write
+from clusterspec.core import paths
+from clusterspec.target.inventory import Inventory, InventoryErrors, load, write
 
 START = "2027-01-09T18:00:00+01:00"
 BEGINS = datetime(2027, 1, 9, 17, tzinfo=UTC).timestamp()

@@ -10,9 +10,10 @@ from hypothesis import strategies as st
 from markdown_it import MarkdownIt
 from requests.adapters import HTTPAdapter
 
-from clusterspec.inventory import Heartbeat
+from clusterspec.core.text import wrap_in_code_fence
 from clusterspec.nightly import heartbeat, messages, notifications
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.inventory import Heartbeat
+from clusterspec.target.secret import Secret
 from tests.unit.nightly.services import CHECK, GATUS, TOKEN, Services
 from tests.unit.nightly.test_channels import RED
 
@@ -71,5 +72,5 @@ def test_any_text_is_truncated_to_the_limit_and_fenced_as_one_code_block(said: s
     fitted = messages.truncate_message(said, limit)
     assert len(fitted.encode()) <= limit
     assert fitted == said or len(said.encode()) > limit
-    (block,) = MarkdownIt().parse(messages.wrap_in_code_fence(said))
+    (block,) = MarkdownIt().parse(wrap_in_code_fence(said))
     assert (block.type, block.content) == ("fence", f"{said}\n")

@@ -2,8 +2,8 @@
 
 from clusterspec.nightly import news
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.reports.findings import RunFinding
-from clusterspec.reports.model import Verdict
+from clusterspec.reports.evaluation.findings import RunFinding
+from clusterspec.reports.record.model import Verdict
 
 
 def test_the_title_names_the_scenario_that_passes_again():

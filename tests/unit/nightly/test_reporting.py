@@ -10,14 +10,14 @@ from typing import Any, cast
 import pytest
 from prometheus_client.parser import text_string_to_metric_families
 
-from clusterspec.inventory import Credential, Heartbeat, Issues, Nightly, load
-from clusterspec.inventory.nightly import Budgets
 from clusterspec.nightly import channels, command, memory, notifications
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.judged_run import RunEvaluation
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.reports.findings import RunFinding
-from clusterspec.reports.model import Verdict
+from clusterspec.reports.evaluation.findings import RunFinding
+from clusterspec.reports.record.model import Verdict
+from clusterspec.target.inventory import Credential, Heartbeat, Issues, Nightly, load
+from clusterspec.target.inventory.nightly import Budgets
 from tests.unit.nightly.services import CHECK, READER, TOKEN, Reply, Services, services
 from tests.unit.nightly.test_channels import GREEN, RED
 

@@ -4,8 +4,8 @@ from base64 import b64encode
 from datetime import UTC, datetime
 from types import SimpleNamespace
 
-from clusterspec import health
-from clusterspec.kube.objects import ALL_NAMESPACES
+from clusterspec.check import health
+from clusterspec.core.kube.objects import ALL_NAMESPACES
 from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.snapshots import _PATHS
 

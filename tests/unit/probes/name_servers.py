@@ -13,7 +13,7 @@ from pathlib import Path
 import dns.message
 import dns.rrset
 
-from clusterspec.provisioning.lab.artifacts import tools
+from clusterspec.lab.artifacts import tools
 from tests.ports import free_port
 
 SCHEMA = tools.system() / "usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql"

@@ -7,8 +7,8 @@ from ipaddress import ip_network
 
 import pytest
 
-from clusterspec.faults.kinds.certificates import generate_certificate
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
+from clusterspec.lab.faults.kinds.certificates import generate_certificate
 from clusterspec.probes.capacity import counts, credentials, levels, space
 from clusterspec.probes.capacity.levels import DAY, Level
 from clusterspec.probes.capacity.space import DISK_NEARLY_FULL

@@ -8,21 +8,21 @@ from unittest.mock import Mock
 
 import pytest
 
-from clusterspec.findings.finding import Finding, Found
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.finding import Finding, Found
+from clusterspec.core.findings.ref import Ref
 from clusterspec.probes import deadlines, host_load
 from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, Visitor
 from clusterspec.probes.cluster import labs
 from clusterspec.probes.outcomes import TimedOut, classify
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually, holds
 from clusterspec.probes.web.http import Response
-from clusterspec.provisioning.converge import ProvisioningFailed, converge
-from clusterspec.provisioning.gates import Gate
-from clusterspec.provisioning.graph import Layer, Unit
-from clusterspec.reports.model import Verdict
-from clusterspec.resources.images import PUSH_REFUSED
+from clusterspec.reports.record.model import Verdict
 from clusterspec.runner import overload, verdicts
-from clusterspec.runner.concurrency import ConcurrencyLimiter
+from clusterspec.runner.scheduling.concurrency import ConcurrencyLimiter
+from clusterspec.target.converge import ProvisioningFailed, converge
+from clusterspec.target.gates import Gate
+from clusterspec.target.graph import Layer, Unit
+from clusterspec.target.resources.images import PUSH_REFUSED
 from tests.unit.probes.busy_host import BusyHost, host
 
 __all__ = ["host"]

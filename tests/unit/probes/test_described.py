@@ -11,10 +11,10 @@ from unittest import mock
 
 import pytest
 
-from clusterspec.applications.harbor import audit
 from clusterspec.probes.observability import grafana, logs
-from clusterspec.provisioning.identity import authentik
-from clusterspec.runner import limits
+from clusterspec.probes.products.harbor import audit
+from clusterspec.runner.evidence import limits
+from clusterspec.target.identity import authentik
 from tests.architecture.code import ROOT
 from tests.described import PRODUCTS, facts, traffic
 from tests.described import __main__ as command
@@ -38,7 +38,7 @@ def test_probes_and_recordings_match_the_api_description(product):
 @pytest.mark.parametrize("product", PRODUCTS)
 def test_every_module_that_calls_a_product_is_checked_against_its_api_description(product):
     talk = traffic.conversation(product)
-    own = ROOT / "clusterspec/applications" / product
+    own = ROOT / "clusterspec/probes/products" / product
     found = {file for file, text in sources().items() if file.parent == own or re.search(talk.MARK, text)}
     # It only recognizes the URL of a login page, and sends no request.
     found.discard(ROOT / "clusterspec/probes/web/barriers.py")

@@ -7,7 +7,7 @@ from urllib.parse import urlencode
 
 import pytest
 
-from clusterspec.kube.flux import FLUX_GROUP, OWNER_NAME_LABEL, OWNER_NAMESPACE_LABEL
+from clusterspec.core.kube.flux import FLUX_GROUP, OWNER_NAME_LABEL, OWNER_NAMESPACE_LABEL
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR, Api
 from clusterspec.probes.gitops import applied, flux, ownership
 from clusterspec.probes.gitops import flux_troubles as troubles

@@ -5,7 +5,7 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.probes import _login_backoff, refusals
+from clusterspec.probes import login_backoff, refusals
 from clusterspec.probes.outcomes import CannotObserve
 
 OLD, NEW = "potato-of-last-year", "potato-of-this-year"
@@ -22,7 +22,7 @@ class Server:
 
     def run(self, password, modified=0, *, sent=None, name="alice", host="sso.example.org"):
         """Log in once, five minutes after the last run. Return "accepted", "refused" or why nothing was sent."""
-        backoff = _login_backoff.LoginBackoff(self.folder, {"alice": modified}, now=lambda: now)
+        backoff = login_backoff.LoginBackoff(self.folder, {"alice": modified}, now=lambda: now)
         backoff.note_secret(name, password)
         backoff.note_secret(name, password.encode().hex())  # as for a Basic header
         now, self.minute = 1e9 + self.minute * 60, self.minute + 5
@@ -71,7 +71,7 @@ def test_a_refused_credential_in_a_constantly_rewritten_file_is_sent_only_three_
 def test_reinstalling_resets_the_login_backoff(server):
     server.run(OLD)
     assert "nightly install" in server.run(NEW)
-    _login_backoff.reset_delays(server.folder)
+    login_backoff.reset_delays(server.folder)
     assert server.run(NEW) == "accepted"
 
 

@@ -9,12 +9,12 @@ from operator import not_
 
 import pytest
 
-from clusterspec.applications.catalogue import APPLICATIONS
 from clusterspec.probes import refusals
 from clusterspec.probes.gitops import git
 from clusterspec.probes.observability import grafana, servers
 from clusterspec.probes.oidc import tokens
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.recovery import databases
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.strangers import visitor
@@ -23,8 +23,8 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Completed
 from clusterspec.probes.waiting import NeverHappened, NeverObserved, Timeouts, eventually
 from clusterspec.probes.web import http
-from clusterspec.provisioning.identity.keycloak_api import KeycloakApi
-from clusterspec.provisioning.secret import Secret
+from clusterspec.target.identity.keycloak_api import KeycloakApi
+from clusterspec.target.secret import Secret
 from tests.unit.probes.servers import serving
 
 LONG = Timeouts(within=20.0, every=0.01)

@@ -8,17 +8,17 @@ from urllib.parse import unquote
 
 import pytest
 
-from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.inventory.problem import UserError
-from clusterspec.jsonobjects import require_shape
+from clusterspec.check.drift import baseline
+from clusterspec.core.jsonobjects import require_shape
 from clusterspec.probes.oidc.relying_party import Access
+from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.settings import holdings, platform, providers
 from clusterspec.probes.settings.recorded import exclude_scenario_objects, find_drift, flatten_json
 from clusterspec.probes.vantage import Completed
-from clusterspec.provisioning.secret import Secret
-from clusterspec.reports import store
-from clusterspec.resources import baseline
-from clusterspec.resources.run import RunIdentity, host_label
+from clusterspec.reports.record import store
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.resources.run import RunIdentity, host_label
+from clusterspec.target.secret import Secret
 from tests.described.readers import description
 from tests.recorded import answers
 from tests.unit.probes.listings import api_of, item, named

@@ -7,14 +7,8 @@ from collections.abc import Callable
 import pytest
 
 from clusterspec.probes.network import tcp
-from clusterspec.probes.outcomes import (
-    Refused,
-    Reset,
-    Unresolvable,
-)
-from clusterspec.probes.vantage import (
-    LocalVantage,
-)
+from clusterspec.probes.outcomes import Refused, Reset, Unresolvable
+from clusterspec.probes.vantage import LocalVantage
 from clusterspec.probes.web import http
 from tests.unit.probes.servers import Talk
 

@@ -6,9 +6,9 @@ from typing import Any, cast
 
 import pytest
 
-from clusterspec.findings.finding import Finding
-from clusterspec.findings.ref import Ref
-from clusterspec.findings.rules import NOT_READY
+from clusterspec.core.findings.finding import Finding
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.findings.rules import NOT_READY
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import (
     SYSTEM_CLOCK,

@@ -4,9 +4,9 @@ from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports.attachments import AttachmentWriter
-from clusterspec.reports.model import Incident, Observation, Run, Scenario, StandIn, Verdict
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.record.attachments import AttachmentWriter
+from clusterspec.reports.record.model import Incident, Observation, Run, Scenario, StandIn, Verdict
 from tests.unit.reports.made import VPS, WORKSTATION, at, phases, picture, pins, run, scenario, step
 
 

@@ -6,17 +6,11 @@ import zlib
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from clusterspec import text
-from clusterspec.reports import codec, past, results, store
-from clusterspec.reports.model import (
-    Phase,
-    Pin,
-    Run,
-    Scenario,
-    Step,
-    Verdict,
-)
-from clusterspec.reports.run_evaluation import evaluate_run, profiles_for_tags
+from clusterspec.core import text
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run, profiles_for_tags
+from clusterspec.reports.exports import results
+from clusterspec.reports.record import codec, past, store
+from clusterspec.reports.record.model import Phase, Pin, Run, Scenario, Step, Verdict
 
 BEGAN = datetime(2025, 12, 10, 21, 4, 11, tzinfo=UTC)
 WORKSTATION, VPS, INTERNET, POD = "the operator's workstation", "the VPS", "the public internet", "a pod"

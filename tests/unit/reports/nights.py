@@ -13,9 +13,9 @@ from dataclasses import replace
 from datetime import UTC, datetime, timedelta
 from pathlib import Path
 
-from clusterspec import text
-from clusterspec.reports.model import Incident, Observation, Phase, Pin, Run, Scenario, Step, Verdict
-from clusterspec.reports.store import RUN_FILE
+from clusterspec.core import text
+from clusterspec.reports.record.model import Incident, Observation, Phase, Pin, Run, Scenario, Step, Verdict
+from clusterspec.reports.record.store import RUN_FILE
 from tests.unit.reports import seven_faults
 from tests.unit.reports.made import BEGAN, UNITS, WORKSTATION, run, save
 

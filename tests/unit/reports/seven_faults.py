@@ -15,20 +15,20 @@ from dataclasses import dataclass, replace
 from pathlib import Path
 from typing import Any
 
-from clusterspec.diagnosis import facts, snapshot
-from clusterspec.diagnosis.causes import FACTS_ATTACHMENT_SUFFIX
-from clusterspec.diagnosis.chapters import dns
+from clusterspec.check.diagnosis import facts, snapshot
+from clusterspec.check.diagnosis.causes import FACTS_ATTACHMENT_SUFFIX
+from clusterspec.check.diagnosis.chapters import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.outcomes import CannotObserve, TimedOut
 from clusterspec.probes.pki.tls import Handshake
-from clusterspec.reports.model import Attachment, Observation, Run, Scenario, Step, Verdict
-from clusterspec.reports.store import RUN_FILE, load
-from clusterspec.runner.assertion_values import format_comparison
-from tests.unit.diagnosis import by_hand_identity as identity
-from tests.unit.diagnosis import by_hand_names as names
-from tests.unit.diagnosis import by_hand_nodes as nodes
-from tests.unit.diagnosis import by_hand_platform as platform
+from clusterspec.reports.record.model import Attachment, Observation, Run, Scenario, Step, Verdict
+from clusterspec.reports.record.store import RUN_FILE, load
+from clusterspec.runner.evidence.assertion_values import format_comparison
+from tests.unit.check.diagnosis import by_hand_identity as identity
+from tests.unit.check.diagnosis import by_hand_names as names
+from tests.unit.check.diagnosis import by_hand_nodes as nodes
+from tests.unit.check.diagnosis import by_hand_platform as platform
 from tests.unit.reports.made import INTERNET, WORKSTATION, at, run, save
 
 ROOT = Path(__file__).parents[3]

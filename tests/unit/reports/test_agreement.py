@@ -8,13 +8,15 @@ import pytest
 from hypothesis import Phase, given, settings
 from hypothesis import strategies as st
 
+from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.nightly.judged_run import add_reasons, evaluate_saved_run
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import archive, console, publish, store
-from clusterspec.reports.attempts import Attempt, recording_failure
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.model import CHECK, HEALTH, Cause, Conclusion, Entry, Item, Pin, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.reports import publish
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record import archive, store
+from clusterspec.reports.record.attempts import Attempt, recording_failure
+from clusterspec.reports.record.model import CHECK, HEALTH, Cause, Conclusion, Entry, Item, Pin, Verdict
+from clusterspec.reports.text import console
 from tests.agreement import assert_agreement
 from tests.unit.reports import made
 

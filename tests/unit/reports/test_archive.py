@@ -8,8 +8,8 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.reports import archive, store
-from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.record import archive, store
+from clusterspec.reports.record.model import Run, Verdict
 from tests.unit.reports.made import earlier, run, save, scenario
 from tests.unit.reports.test_history import indexed
 

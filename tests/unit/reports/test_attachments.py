@@ -7,10 +7,10 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import attachments
-from clusterspec.reports.attachments import BINARY_LIMIT, TEXT_LIMIT, AttachmentWriter, read_content
-from clusterspec.reports.model import Attachment
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.record import attachments
+from clusterspec.reports.record.attachments import BINARY_LIMIT, TEXT_LIMIT, AttachmentWriter, read_content
+from clusterspec.reports.record.model import Attachment
 from tests.unit.reports.made import picture
 
 SECRET = "correct-horse-battery"

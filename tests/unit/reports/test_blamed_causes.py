@@ -1,7 +1,7 @@
 """What a step only blames is no finding by which two runs are compared."""
 
-from clusterspec.reports.findings import compare_runs, extract_from_document
-from clusterspec.reports.model import Verdict
+from clusterspec.reports.evaluation.findings import compare_runs, extract_from_document
+from clusterspec.reports.record.model import Verdict
 
 TRACED = {"object": "Secret wiki/db", "reason": "KeyNotFound"}
 BLAMED = {"object": "Host wiki.example.org", "reason": "NoAnswer", "blamed": True}

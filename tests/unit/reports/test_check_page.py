@@ -4,11 +4,12 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec import health, text
-from clusterspec.cli import check_result
-from clusterspec.reports import store
-from clusterspec.reports.model import Run
-from clusterspec.reports.recorder import Recorder
+from clusterspec.check import health
+from clusterspec.cli.results import check_result
+from clusterspec.core import text
+from clusterspec.reports.record import store
+from clusterspec.reports.record.model import Run
+from clusterspec.reports.record.recorder import Recorder
 from tests.apiserver.objects import READY
 from tests.apiserver.site import Site, ended
 

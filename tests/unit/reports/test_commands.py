@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.reports.model import Incident, Run, Verdict
+from clusterspec.reports.record.model import Incident, Run, Verdict
 from tests.unit.reports.made import at, run, save, scenario
 
 PASS, FAIL = Verdict.PASS, Verdict.FAIL

@@ -10,20 +10,12 @@ import jsonschema
 import junitparser
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import junit, results
-from clusterspec.reports.model import Phase, Run, Scenario, Step, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.exports import junit, results
+from clusterspec.reports.record.model import Phase, Run, Scenario, Step, Verdict
 from tests.unit.reports.demonstration import demonstration
-from tests.unit.reports.made import (
-    POD,
-    at,
-    every_verdict,
-    pins,
-    run,
-    scenario,
-    step,
-)
+from tests.unit.reports.made import POD, at, every_verdict, pins, run, scenario, step
 
 SCHEMA = json.loads(results.SCHEMA_FILE.read_text())
 VALID = jsonschema.Draft202012Validator(SCHEMA)

@@ -6,12 +6,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import console
-from clusterspec.reports.attachments import AttachmentWriter
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.model import Cause, Scenario, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.attachments import AttachmentWriter
+from clusterspec.reports.record.model import Cause, Scenario, Verdict
+from clusterspec.reports.text import console
 from tests.unit.reports.made import picture, run, scenario, step
 from tests.unit.reports.test_page import Page, rendered
 
@@ -76,7 +76,7 @@ def test_a_hundred_failures_with_one_cause_are_folded_without_hiding_other_failu
 def test_screenshots_of_actions_are_beside_their_steps_and_failures_take_precedence(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("clusterspec.reports._pictures._MAX_BYTES", 20)
+    monkeypatch.setattr("clusterspec.reports.pages.pictures._MAX_BYTES", 20)
     failed, other = make_journey(tmp_path), make_journey(tmp_path, "passes")
     passed = replace(other, verdict=Verdict.PASS, steps=other.steps[1:2], diagnosis=(), causes=())
     source = rendered(run(passed, failed), tmp_path)

@@ -5,7 +5,7 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.reports.model import Run, Verdict
+from clusterspec.reports.record.model import Run, Verdict
 from tests.unit.reports.made import at, run, save, scenario
 from tests.unit.reports.test_page import Page
 

@@ -4,9 +4,11 @@ import json
 
 import jsonschema
 
-from clusterspec.reports import brief, console, folding
-from clusterspec.reports.digest import Digest, DigestEntry
-from clusterspec.reports.model import Cause
+from clusterspec.reports.evaluation import folding
+from clusterspec.reports.evaluation.digest import Digest, DigestEntry
+from clusterspec.reports.exports import brief
+from clusterspec.reports.record.model import Cause
+from clusterspec.reports.text import console
 
 
 def entry(number, reason, message, **more):

@@ -8,12 +8,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import history, store
-from clusterspec.reports.history import History, query_index
-from clusterspec.reports.model import Observation, Phase, Run, Verdict
-from clusterspec.reports.past import PastRun
+from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.reports.publish import write_reports
+from clusterspec.reports.record import history, store
+from clusterspec.reports.record.history import History, query_index
+from clusterspec.reports.record.model import Observation, Phase, Run, Verdict
+from clusterspec.reports.record.past import PastRun
 from tests.unit.reports.made import at, earlier, phases, run, save, scenario, step
 
 

@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.reports.model import Cause, Incident, Phase, Pin, Run, Scenario, Step, Verdict
-from clusterspec.reports.pins import count_pinned
-from clusterspec.reports.run_evaluation import evaluate_run, evaluate_scenario, profiles_for_tags
+from clusterspec.reports.evaluation.pins import count_pinned
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run, evaluate_scenario, profiles_for_tags
+from clusterspec.reports.record.model import Cause, Incident, Phase, Pin, Run, Scenario, Step, Verdict
 from tests.unit.reports.made import POD, at, earlier, every_verdict, run, scenario, step
 
 PASS, FAIL, UNKNOWN = Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN

@@ -10,14 +10,16 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.core.state import atomic
 from clusterspec.probes.waiting import Timeouts, eventually
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import history, live, publish, store, unfinished
+from clusterspec.reports import live, publish
 from clusterspec.reports.live import LivePage
-from clusterspec.reports.model import Phase, Run, Scenario, Verdict
-from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
-from clusterspec.reports.unfinished import Bootstrap
-from clusterspec.state import atomic
+from clusterspec.reports.pages import unfinished
+from clusterspec.reports.pages.unfinished import Bootstrap
+from clusterspec.reports.record import history, store
+from clusterspec.reports.record.model import Phase, Run, Scenario, Verdict
+from clusterspec.reports.record.recorder import NOT_REACHED, UNFINISHED, Recorder
 from tests.unit.reports.made import BEGAN, at, every_verdict, phases, run, scenario
 from tests.unit.reports.test_documents import HOSTILE, hostile
 from tests.unit.reports.test_page import Page

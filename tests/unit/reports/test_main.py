@@ -7,8 +7,9 @@ from pathlib import Path
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.reports import archive, publish, store
-from clusterspec.reports.model import Observation, Verdict
+from clusterspec.reports import publish
+from clusterspec.reports.record import archive, store
+from clusterspec.reports.record.model import Observation, Verdict
 from tests.unit.reports.made import pins, run, save, scenario, step
 
 NEWER = run(scenario("a"), scenario("b", Verdict.FAIL), id="20251210T210411Z-0002")

@@ -5,10 +5,10 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import attachments, history, merging, store
-from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record import attachments, history, merging, store
+from clusterspec.reports.record.model import Run, Verdict
 from tests.unit.reports.made import at, pins, run, save, scenario
 
 HOLDS, OTHER = scenario("a"), scenario("b")

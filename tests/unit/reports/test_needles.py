@@ -3,7 +3,7 @@
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterspec.redaction.needles import MultiStringMatcher
+from clusterspec.core.redaction.needles import MultiStringMatcher
 
 
 def test_a_string_of_any_length_is_found_at_any_offset() -> None:

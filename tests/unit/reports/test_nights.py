@@ -5,12 +5,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import html
-from clusterspec.reports.charts import draw_line_chart, strip
-from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.past import PastRun
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.pages import html
+from clusterspec.reports.pages.charts import draw_line_chart, strip
+from clusterspec.reports.record.model import Run, Verdict
+from clusterspec.reports.record.past import PastRun
 from tests.unit.reports import nights
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page

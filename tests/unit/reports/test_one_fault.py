@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.reports import console
-from clusterspec.reports._observed import introduce_value
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.model import Cause, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Cause, Verdict
+from clusterspec.reports.text import console
+from clusterspec.reports.text.observed import introduce_value
 from tests.unit.reports import made
 
 SETTINGS = {

@@ -10,12 +10,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import html, specification
-from clusterspec.reports.attachments import AttachmentWriter
-from clusterspec.reports.chapters import TITLES as CHAPTERS
-from clusterspec.reports.model import Attachment, Run, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.pages import html, specification
+from clusterspec.reports.record.attachments import AttachmentWriter
+from clusterspec.reports.record.chapters import TITLES as CHAPTERS
+from clusterspec.reports.record.model import Attachment, Run, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import at, earlier, every_verdict, phases, picture, pins, run, scenario, step
 from tests.unit.reports.test_documents import HOSTILE, hostile
@@ -231,7 +231,7 @@ def test_attachments_are_embedded_or_explained_on_the_page(tmp_path: Path) -> No
 def test_evidence_over_the_page_size_limit_is_referenced_and_not_embedded(
     tmp_path: Path, monkeypatch: pytest.MonkeyPatch
 ) -> None:
-    monkeypatch.setattr("clusterspec.reports.view._PAGE_BUDGET", 6000)
+    monkeypatch.setattr("clusterspec.reports.pages.view._PAGE_BUDGET", 6000)
     evidence = AttachmentWriter(tmp_path, Redactor())
     kept = tuple(evidence.attach("s", f"{i}.log", f"line {i}\n" * 1000) for i in range(2))
     said = Page(rendered(run(scenario("a", attachments=kept)), tmp_path)).text

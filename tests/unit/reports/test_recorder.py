@@ -12,14 +12,14 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction import packed
-from clusterspec.redaction.redactor import WITHHELD, Redactor
-from clusterspec.reports import recorder as module
-from clusterspec.reports import store
-from clusterspec.reports.attachments import AttachmentWriter
-from clusterspec.reports.model import Attachment, Observation, Phase, Run, Scenario, Verdict
-from clusterspec.reports.recorder import NOT_REACHED, UNFINISHED, Recorder
-from clusterspec.state import atomic
+from clusterspec.core.redaction import packed
+from clusterspec.core.redaction.redactor import WITHHELD, Redactor
+from clusterspec.core.state import atomic
+from clusterspec.reports.record import recorder as module
+from clusterspec.reports.record import store
+from clusterspec.reports.record.attachments import AttachmentWriter
+from clusterspec.reports.record.model import Attachment, Observation, Phase, Run, Scenario, Verdict
+from clusterspec.reports.record.recorder import NOT_REACHED, UNFINISHED, Recorder
 from tests.unit.reports.made import at, run, save, scenario, step
 
 ROOT = Path(__file__).parents[3]

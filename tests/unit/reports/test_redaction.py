@@ -13,8 +13,8 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterspec.redaction import redactor as redaction
-from clusterspec.redaction.redactor import WITHHELD, Redactor
+from clusterspec.core.redaction import redactor as redaction
+from clusterspec.core.redaction.redactor import WITHHELD, Redactor
 
 NASTY = 'p@ss "wörd"\\<&>\'/+?=%20'
 KEY = """\

@@ -7,10 +7,10 @@ from typing import Any
 import pytest
 import yaml
 
-from clusterspec import rbac as rights
 from clusterspec.cli import main
-from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.reports import rbac as rights
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Run, Verdict
 from tests.unit.reports.made import run, save, scenario
 
 LOOKS = scenario(

@@ -7,17 +7,19 @@ from dataclasses import replace
 import jsonschema
 import pytest
 
-from clusterspec import paths
-from clusterspec.inventory import InventoryErrors, load, needs, roadmap
-from clusterspec.provisioning.lab import stand_ins, variants
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import codec, html, results
-from clusterspec.reports.model import Observation, Pin, Roadmap, RoadmapLine, Roles, Run, Verdict
-from clusterspec.reports.roadmap import State
-from clusterspec.reports.roadmap import evaluate_lines as lines_of
-from clusterspec.reports.run_evaluation import evaluate_run, is_planned
-from clusterspec.runner import scenarios
-from clusterspec.runner.roadmap import resolve_selectors
+from clusterspec.core import paths
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.journeys.features.loading import load_tags_by_name
+from clusterspec.lab import stand_ins, variants
+from clusterspec.reports.evaluation.roadmap import State
+from clusterspec.reports.evaluation.roadmap import evaluate_lines as lines_of
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run, is_planned
+from clusterspec.reports.exports import results
+from clusterspec.reports.pages import html
+from clusterspec.reports.record import codec
+from clusterspec.reports.record.model import Observation, Pin, Roadmap, RoadmapLine, Roles, Run, Verdict
+from clusterspec.runner.collection.roadmap import resolve_selectors
+from clusterspec.target.inventory import InventoryErrors, load, needs, roadmap
 from tests.unit.reports.made import every_verdict, run, scenario, step
 from tests.unit.reports.test_page import Page
 
@@ -174,7 +176,7 @@ def test_times_of_alternatives_are_compared_only_if_both_pass(tmp_path, ways, sh
 
 @pytest.fixture(scope="module")
 def named():
-    return scenarios.load_tags_by_name(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
+    return load_tags_by_name(paths.FEATURES, lambda: load(paths.LAB_INVENTORY))
 
 
 def holding(named, verdict_of, *, conventions):

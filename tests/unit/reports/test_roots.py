@@ -4,12 +4,12 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import html
-from clusterspec.reports.model import Incident, Observation, Run, Verdict
-from clusterspec.reports.roots import RootCause, group_by_root_cause, list_run_reasons
-from clusterspec.reports.run_evaluation import RunEvaluation, evaluate_run
-from clusterspec.runner.causes import reanalyze_causes
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.roots import RootCause, group_by_root_cause, list_run_reasons
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, evaluate_run
+from clusterspec.reports.pages import html
+from clusterspec.reports.record.model import Incident, Observation, Run, Verdict
+from clusterspec.runner.evidence.causes import reanalyze_causes
 from tests.unit.reports import seven_faults
 from tests.unit.reports.made import run, scenario, step
 

@@ -4,16 +4,16 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.diagnosis import facts
-from clusterspec.diagnosis.causes import RootCauseMatcher
+from clusterspec.check.diagnosis import facts
+from clusterspec.check.diagnosis.causes import RootCauseMatcher
+from clusterspec.check.tracing.arbitration import assign_causes
 from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.outcomes import Refused, Untrusted
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.findings import compare_findings
-from clusterspec.reports.model import Cause, Observation, Run, Scenario, Step, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.tracing.arbitration import assign_causes
-from tests.unit.diagnosis.by_hand_gitops import ISSUED
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.findings import compare_findings
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Cause, Observation, Run, Scenario, Step, Verdict
+from tests.unit.check.diagnosis.by_hand_gitops import ISSUED
 
 CHAT, WIKI = "chat.example.org", "wiki.example.org"
 CUT = Cause(f"Host {CHAT}", "ServedCertificateInvalid", "no issuer", affects=(CHAT,), symptom="tls")

@@ -2,8 +2,9 @@
 
 from dataclasses import replace
 
-from clusterspec.reports import graphs, sarif
-from clusterspec.reports.model import Decision, Graph, GraphNode, Violation
+from clusterspec.reports.exports import sarif
+from clusterspec.reports.pages import graphs
+from clusterspec.reports.record.model import Decision, Graph, GraphNode, Violation
 from tests.unit.reports.made import run, scenario
 
 FOUND = Violation("no-rwx", "a b/c.yaml", 7, "PVC x/y", "it is shared, by 2", "RWO", "violation")

@@ -6,8 +6,8 @@ import jsonschema
 import pytest
 
 from clusterspec.cli.output import CommandResult, format_json
-from clusterspec.reports import brief
-from clusterspec.reports.size_limit import MAX_BYTES, limit_size
+from clusterspec.reports.exports import brief
+from clusterspec.reports.exports.size_limit import MAX_BYTES, limit_size
 from tests.unit.reports.test_folding import digest, entry
 
 

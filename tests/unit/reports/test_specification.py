@@ -6,17 +6,18 @@ from pathlib import Path
 
 import pytest
 
-from clusterspec import paths
-from clusterspec.diagnosis import facts
-from clusterspec.inventory.load import load
-from clusterspec.inventory.write import flatten_inventory
+from clusterspec.check.diagnosis import facts
+from clusterspec.core import paths
+from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.probes.waiting import NeverHappened, Seen, Timeouts, WaitReport
 from clusterspec.probes.web.ingresses import Ingress
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import phrases, publish, specification
-from clusterspec.reports.model import NotJudged, Observation, Run, Step, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.reports import publish
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.pages import phrases, specification
+from clusterspec.reports.record.model import NotJudged, Observation, Run, Step, Verdict
 from clusterspec.runner import verdicts
+from clusterspec.target.inventory.load import load
+from clusterspec.target.inventory.write import flatten_inventory
 from tests.unit.reports.made import run, scenario, step
 
 FEATURES = paths.FEATURES
@@ -35,13 +36,16 @@ STANDS_FOR_A_VALUE = re.compile(
 WITHOUT_A_VALUE = {"every PrometheusRule is loaded, and every rule is evaluated in time and without error"}
 """Each rule has an interval of its own."""
 READ_ELSEWHERE = {
-    "acme.environment": ("inventory/services.py", "self.environment"),
+    "acme.environment": ("clusterspec/target/inventory/services.py", "self.environment"),
     "logs.retention": ("steps/observability/logs.py", "settings.retention"),
     "patience.bootstrap.within": ("steps/bootstrap/turnkey.py", 'timeouts["bootstrap"]'),
     "patience.cold_start.within": ("steps/platform/cold_start.py", 'timeouts["cold_start"]'),
-    "identity.code_lifetime": ("steps/vocabulary/relying_parties.py", "identity.code_lifetime"),
-    "cluster.idle_workloads": ("inventory/expectations.py", "cluster.idle_workloads"),
-    "tailnet.days_left": ("provisioning/tailnet.py", "tailnet.days_left"),
+    "identity.code_lifetime": ("clusterspec/journeys/shared/relying_parties.py", "identity.code_lifetime"),
+    "cluster.idle_workloads": (
+        "clusterspec/check/health/settings/inventory_keys.py",
+        "cluster.idle_workloads",
+    ),
+    "tailnet.days_left": ("clusterspec/target/tailnet.py", "tailnet.days_left"),
     "talos.version": ("steps/nodes/talos.py", "planned_image.version"),
     "talos.extensions": ("steps/nodes/talos.py", "planned_image.extensions_of"),
     "talos.worker_extensions": ("steps/nodes/talos.py", "planned_image.extensions_of"),
@@ -69,7 +73,7 @@ def page(made: Run) -> str:
 
 
 def test_every_placeholder_phrase_is_replaced_by_a_value() -> None:
-    # Else: add it to reports/phrases.toml, with the key that its step reads.
+    # Else: add it to clusterspec/reports/pages/phrases.toml, with the key that its step reads.
     names = [file.relative_to(FEATURES).with_suffix("").as_posix() for file in FEATURES.rglob("*.feature")]
     values, left = phrases.PhraseFiller(EVERYTHING), set()
     for name in names:
@@ -92,7 +96,7 @@ def test_every_phrase_is_in_its_feature_and_names_a_key_that_its_steps_read() ->
                 wrong.append(f"{feature} does not say {phrase.pattern}")
             for key in re.findall(r"\{(\w+\.[\w.]+)\}", words):
                 file, spelt = READ_ELSEWHERE.get(key, (f"steps/{feature}.py", key))
-                if spelt not in (paths.PACKAGE / file).read_text("utf-8"):
+                if spelt not in (paths.ROOT / file).read_text("utf-8"):
                     wrong.append(f"{file} does not read {key}")
     assert wrong == []
 

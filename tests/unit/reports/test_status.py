@@ -6,11 +6,11 @@ from xml.etree import ElementTree as ET
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import pages, status
-from clusterspec.reports.chapters import TITLES
-from clusterspec.reports.model import Run, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.pages import status, templating
+from clusterspec.reports.record.chapters import TITLES
+from clusterspec.reports.record.model import Run, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import earlier, run, scenario
 from tests.unit.reports.test_page import Page
@@ -43,7 +43,7 @@ def test_status_page_and_badge_contain_no_evidence_scenario_names_or_addresses(t
         assert [each.name for each in made.scenarios if each.name in said] == []
     # Every word comes from the template, the titles of chapters or the name of the cluster.
     shown = Page(status.render(made, judged, tmp_path, Redactor())).text
-    templates = Path(pages.__file__).with_name("templates")
+    templates = Path(templating.__file__).with_name("templates")
     own = " ".join(
         [
             *((templates / f"{each}.html.j2").read_text() for each in ("status", "parts")),

@@ -5,12 +5,14 @@ import json
 import jsonschema
 import pytest
 
-from clusterspec.provisioning.lab import stand_ins, variants
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import codec, html, results
-from clusterspec.reports.model import Product, Roadmap, RoadmapLine, Run, StandIn, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.reports.substitutes import BUILD, CANNED, IMITATION, KINDS, PRODUCT
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.lab import stand_ins, variants
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.evaluation.substitutes import BUILD, CANNED, IMITATION, KINDS, PRODUCT
+from clusterspec.reports.exports import results
+from clusterspec.reports.pages import html
+from clusterspec.reports.record import codec
+from clusterspec.reports.record.model import Product, Roadmap, RoadmapLine, Run, StandIn, Verdict
 from tests.unit.reports.made import run, scenario
 
 VAULT = Product("Vault", images=("vault",), scenarios=("vault-version",), alternatives=("openbao",))

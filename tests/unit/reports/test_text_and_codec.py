@@ -10,11 +10,11 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
-from clusterspec import text
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import codec
-from clusterspec.reports.codec import Malformed
-from clusterspec.reports.model import Observation, Run, Scenario, Step, Verdict
+from clusterspec.core import text
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.record import codec
+from clusterspec.reports.record.codec import Malformed
+from clusterspec.reports.record.model import Observation, Run, Scenario, Step, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import run, scenario, step
 

@@ -1,7 +1,7 @@
 """The geometry of a build timeline."""
 
-from clusterspec.reports.model import Phase
-from clusterspec.reports.timeline import lay_out_builds
+from clusterspec.reports.pages.timeline import lay_out_builds
+from clusterspec.reports.record.model import Phase
 from tests.unit.reports.made import UNITS, at, phases
 
 

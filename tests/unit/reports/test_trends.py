@@ -2,14 +2,14 @@
 
 import pytest
 
-from clusterspec.reports.model import Verdict
-from clusterspec.reports.trends import (
+from clusterspec.reports.evaluation.trends import (
     FLAPPING,
     REGRESSED,
     classify_scenario_trend,
     classify_trend,
     compute_fisher_p_value,
 )
+from clusterspec.reports.record.model import Verdict
 from tests.unit.reports.made import earlier, run, scenario
 
 R, G = True, False

@@ -5,8 +5,8 @@ import json
 import pytest
 
 from clusterspec.cli import main
-from clusterspec.reports import codec
-from clusterspec.reports.model import Product, Roadmap, RoadmapLine, StandIn, Verdict
+from clusterspec.reports.record import codec
+from clusterspec.reports.record.model import Product, Roadmap, RoadmapLine, StandIn, Verdict
 from tests.unit.reports.made import run, scenario
 
 PASS, FAIL = Verdict.PASS, Verdict.FAIL

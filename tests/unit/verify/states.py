@@ -1,13 +1,13 @@
 """Small fingerprints, findings and baselines for the tables of the comparison and the verdict."""
 
-from clusterspec.changes import Fingerprint
-from clusterspec.changes.model import DesiredState
-from clusterspec.findings.ref import Ref
-from clusterspec.health.scenarios.definitions import SCENARIOS
-from clusterspec.kube.objects import ALL_NAMESPACES
-from clusterspec.reports.model import Cause, Verdict
-from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import BaselineRun
+from clusterspec.check.health.scenarios.definitions import SCENARIOS
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.kube.objects import ALL_NAMESPACES
+from clusterspec.reports.record.model import Cause, Verdict
+from clusterspec.verify.changes import Fingerprint
+from clusterspec.verify.changes.model import DesiredState
+from clusterspec.verify.memory.earlier import BaselineRun
+from clusterspec.verify.verdicts.comparison import Comparison
 from tests.unit.reports.made import at, run, scenario
 
 CHECK = min(definition.id for definition in SCENARIOS.values())

@@ -3,17 +3,18 @@
 import subprocess
 from datetime import UTC, datetime
 
-from clusterspec import changes, health
-from clusterspec.changes.key import HmacKey
-from clusterspec.cli import check_result
-from clusterspec.reports.digest import build_digest
-from clusterspec.reports.model import Run
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.verify import verdict
-from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import BaselineRun
-from clusterspec.verify.revision import GitHistory, TargetCommit
-from clusterspec.verify.watch import ClusterReader, SettleWatcher
+from clusterspec.check import health
+from clusterspec.cli.results import check_result
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.record.model import Run
+from clusterspec.verify import changes
+from clusterspec.verify.changes.key import HmacKey
+from clusterspec.verify.gitops.revision import GitHistory, TargetCommit
+from clusterspec.verify.memory.earlier import BaselineRun
+from clusterspec.verify.settling.watch import ClusterReader, SettleWatcher
+from clusterspec.verify.verdicts import verdict
+from clusterspec.verify.verdicts.comparison import Comparison
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.site import Site, ago, ended
 from tests.unit.probes.test_waiting import FakeClock

@@ -1,9 +1,9 @@
-"""Where the status of a commit goes. `tests/products/test_nightly_issues.py` sets it on a real Gitea."""
+"""Where the status of a commit goes. `tests/products/nightly/test_nightly_issues.py` sets it on a real Gitea."""
 
 import pytest
 
-from clusterspec.inventory.problem import UserError
-from clusterspec.verify.commit_statuses import TOKEN_VARIABLE, Forge
+from clusterspec.cli.workflows.commit_statuses import TOKEN_VARIABLE, Forge
+from clusterspec.target.inventory.problem import UserError
 
 TOKEN = {TOKEN_VARIABLE: "canary\n"}
 JOB = {"GITHUB_REPOSITORY": "ops/cluster", "GITHUB_RUN_ID": "9001", "GITHUB_RUN_NUMBER": "7", **TOKEN}

@@ -5,19 +5,20 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec import changes, health
+from clusterspec.check import health
+from clusterspec.check.tracing import failed_step
+from clusterspec.check.websites.served import Served
 from clusterspec.probes import contacts
-from clusterspec.reports.model import Run, Scenario, Step, Verdict
-from clusterspec.runner import change_selection
-from clusterspec.runner.scenario_dependencies import ScenarioDependencies
-from clusterspec.tracing import failed_step
-from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.coverage_analysis import measure_coverage
-from clusterspec.verify.earlier import BaselineRun
-from clusterspec.websites.served import Served
+from clusterspec.reports.record.model import Run, Scenario, Step, Verdict
+from clusterspec.runner.collection import change_selection
+from clusterspec.verify import changes
+from clusterspec.verify.memory.earlier import BaselineRun
+from clusterspec.verify.scenario_dependencies import ScenarioDependencies
+from clusterspec.verify.verdicts.comparison import Comparison
+from clusterspec.verify.verdicts.coverage_analysis import measure_coverage
 from tests.apiserver.objects import READY, condition
 from tests.apiserver.site import Site
-from tests.unit.changes.objects import EARLIER, KEY, container, write
+from tests.unit.verify.changes.objects import EARLIER, KEY, container, write
 
 LATER = "2030-01-02T12:00:05Z"
 HOST = "Host shop.example.org"

@@ -1,7 +1,7 @@
 """The advice for a data location that a change has restored."""
 
 from tests.integration.verify.workstation import Workstation
-from tests.unit.changes.objects import container, write
+from tests.unit.verify.changes.objects import container, write
 from tests.unit.verify.test_coverage import make_site
 
 

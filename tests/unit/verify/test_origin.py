@@ -2,9 +2,9 @@
 
 import pytest
 
-from clusterspec.changes.model import Difference, FieldChange
-from clusterspec.changes.suspect_fields import filter_relevant
-from clusterspec.findings.ref import Ref
+from clusterspec.core.findings.ref import Ref
+from clusterspec.verify.changes.model import Difference, FieldChange
+from clusterspec.verify.changes.suspect_fields import filter_relevant
 
 
 @pytest.mark.parametrize("message", ["exit code 1", "unknown flag: --fast"])

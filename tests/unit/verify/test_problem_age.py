@@ -4,13 +4,13 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.findings.ref import Ref
-from clusterspec.reports.model import Cause, Verdict
-from clusterspec.runner.scenario_ids import POD_DRY_RUN
-from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.earlier import BaselineRun
-from clusterspec.verify.state_file import OpenProblem, VerificationState
-from clusterspec.websites.promises import STILL_SERVED, URGENT_ALERTS
+from clusterspec.check.websites.promises import STILL_SERVED, URGENT_ALERTS
+from clusterspec.core.findings.ref import Ref
+from clusterspec.core.scenario_ids import POD_DRY_RUN
+from clusterspec.reports.record.model import Cause, Verdict
+from clusterspec.verify.memory.earlier import BaselineRun
+from clusterspec.verify.memory.state_file import OpenProblem, VerificationState
+from clusterspec.verify.verdicts.comparison import Comparison
 from tests.unit.reports.made import at, run, save
 from tests.unit.verify.states import (
     CHANGED_AT,

@@ -5,13 +5,13 @@ from dataclasses import fields, replace
 
 import pytest
 
-from clusterspec.redaction.redactor import Redactor
-from clusterspec.reports import store
-from clusterspec.reports.digest import Digest, build_digest
-from clusterspec.reports.model import CHECK, HEALTH, Cause, Verdict
-from clusterspec.reports.recorder import Recorder
-from clusterspec.verify._report import save_conclusion
-from clusterspec.verify.verdict import Verification
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports.evaluation.digest import Digest, build_digest
+from clusterspec.reports.record import store
+from clusterspec.reports.record.model import CHECK, HEALTH, Cause, Verdict
+from clusterspec.reports.record.recorder import Recorder
+from clusterspec.verify.verdicts.verdict import Verification
+from clusterspec.verify.verdicts.verification_report import save_conclusion
 from tests.unit.reports import made
 
 SAFE, WITHHELD = "git revert --no-edit 1111111", "git revert --no-edit 2222222"

@@ -4,11 +4,11 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.reports.model import Cause, NotJudged, Observation, Step, Verdict
-from clusterspec.verify import _resolution
-from clusterspec.verify._resolution import Recheck
-from clusterspec.verify.state_file import OpenProblem
-from clusterspec.websites.promises import HOSTS_RESPOND, STILL_SERVED, URGENT_ALERTS
+from clusterspec.check.websites.promises import HOSTS_RESPOND, STILL_SERVED, URGENT_ALERTS
+from clusterspec.reports.record.model import Cause, NotJudged, Observation, Step, Verdict
+from clusterspec.verify.memory import resolution
+from clusterspec.verify.memory.resolution import Recheck
+from clusterspec.verify.memory.state_file import OpenProblem
 from tests.unit.reports.made import run
 from tests.unit.verify.states import CHECK, CRASH, JOURNEY, NODE, WEB, compare_with, result
 from tests.unit.verify.test_verdict_tables import OOM, compare
@@ -52,7 +52,7 @@ def record(what="log", **fact):
     ],
 )
 def test_an_absent_finding_is_resolved_only_if_the_result_covers_it(cause, now, status):
-    assert _resolution.evaluate_absence(cause, now, fail_after(1, cause)) == status
+    assert resolution.evaluate_absence(cause, now, fail_after(1, cause)) == status
 
 
 @pytest.mark.parametrize(
@@ -74,7 +74,7 @@ def test_the_newest_run_that_covers_a_problem_decides(newest, status, finding, r
     problem, failure = OpenProblem(CRASH, (JOURNEY,)), fail_after(1, CRASH)
     elsewhere = replace(run(result(JOURNEY)), id="3", namespace="blog")
     runs = [elsewhere, replace(run(newest), id="2"), replace(run(failure), id="1")]
-    recheck = _resolution.search_runs(problem, runs, [failure])
+    recheck = resolution.search_runs(problem, runs, [failure])
     assert (recheck, recheck.is_open) == (
         Recheck(problem, status, finding, run_id),
         status in {"failing", "unchecked"},
@@ -83,14 +83,14 @@ def test_the_newest_run_that_covers_a_problem_decides(newest, status, finding, r
 
 @pytest.mark.parametrize("cause", [replace(CRASH, suspect=True), Cause("", "", "0 pods")])
 def test_a_journey_that_still_fails_keeps_a_problem_without_a_confirmed_cause(cause):
-    assert _resolution.search_runs(OpenProblem(cause, (JOURNEY,)), [run(fail_after(2))]).finding == OOM
+    assert resolution.search_runs(OpenProblem(cause, (JOURNEY,)), [run(fail_after(2))]).finding == OOM
 
 
 @pytest.mark.parametrize(("skipped", "is_conclusive"), [("a", False), ("b", True)])
 def test_a_website_check_that_skipped_the_host_decides_nothing(skipped, is_conclusive):
     now = result(HOSTS_RESPOND, not_judged=(NotJudged(1, "1 host", "unreachable", (skipped,)),))
     problem = OpenProblem(replace(CRASH, affects=("a",)), (HOSTS_RESPOND,))
-    assert _resolution.is_conclusive(now, problem) is is_conclusive
+    assert resolution.is_conclusive(now, problem) is is_conclusive
 
 
 @pytest.mark.parametrize(

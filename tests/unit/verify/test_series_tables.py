@@ -5,18 +5,20 @@ from types import SimpleNamespace
 
 import pytest
 
-from clusterspec.findings.ref import Ref
-from clusterspec.reports import console
-from clusterspec.reports.model import Cause, NotJudged
-from clusterspec.verify import _faults, _original_values, _progress, _relevance, _report
-from clusterspec.verify._faults import AttributedEntry
-from clusterspec.verify._record_updates import Outcome, update_records
-from clusterspec.verify._records import Series
-from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.coverage import Coverage, ObjectCoverage
-from clusterspec.verify.state_file import OpenProblem, VerificationState
-from clusterspec.websites import checks
-from clusterspec.websites.promises import STILL_SERVED
+from clusterspec.check.websites import checks
+from clusterspec.check.websites.promises import STILL_SERVED
+from clusterspec.core.findings.ref import Ref
+from clusterspec.reports.record.model import Cause, NotJudged
+from clusterspec.reports.text import console
+from clusterspec.verify.gitops import sync_progress
+from clusterspec.verify.gitops.consumers import Delivery
+from clusterspec.verify.memory import original_values
+from clusterspec.verify.memory.change_records import Series
+from clusterspec.verify.memory.record_updates import Outcome, update_records
+from clusterspec.verify.memory.state_file import OpenProblem, VerificationState
+from clusterspec.verify.verdicts import faults, relevance, verification_report
+from clusterspec.verify.verdicts.coverage import Coverage, ObjectCoverage
+from clusterspec.verify.verdicts.faults import AttributedEntry
 from tests.unit.reports.made import at
 from tests.unit.verify.states import (
     CHECK,
@@ -125,8 +127,8 @@ def test_an_open_object_selects_only_journeys_once_its_scenarios_have_run(option
 def test_a_revert_is_recognized_by_the_changed_fields_alone(before, after, now, is_restored):
     comparison = compare_with(now=after)
     comparison.before = before
-    values = _original_values.read_original_values(before, comparison.differences)
-    assert _original_values.has_original_values(now, values) is is_restored
+    values = original_values.read_original_values(before, comparison.differences)
+    assert original_values.has_original_values(now, values) is is_restored
 
 
 @pytest.mark.parametrize(
@@ -186,7 +188,7 @@ SUSPECT = replace(OOM, suspect=True)
     ],
 )
 def test_problems_are_merged_only_if_they_are_attributed_to_the_same_change(first, second, count):
-    assert len(_faults.merge_by_fault([first, second], [])[0]) == count
+    assert len(faults.merge_by_fault([first, second], [])[0]) == count
 
 
 def test_findings_about_one_refused_login_are_merged_into_one_entry_with_effects():
@@ -197,7 +199,7 @@ def test_findings_about_one_refused_login_are_merged_into_one_entry_with_effects
         blame(login),
     ]
     data_warning = replace(blame(replace(CRASH, warning=True)), scenarios=())
-    [problem], warnings = _faults.merge_by_fault(problems, [blame(replace(OOM, warning=True)), data_warning])
+    [problem], warnings = faults.merge_by_fault(problems, [blame(replace(OOM, warning=True)), data_warning])
     assert (problem.cause.object, problem.scenarios, warnings) == (
         "Host git",
         (JOURNEY, "admin"),
@@ -212,7 +214,7 @@ def test_findings_about_one_refused_login_are_merged_into_one_entry_with_effects
 
 def test_a_further_symptom_of_an_open_problem_is_not_new_and_new_problems_come_first():
     other = blame(Cause(ELSEWHERE, "OOMKilled"), (ELSEWHERE,), "b")
-    problems, _ = _faults.merge_by_fault([blame(OOM), blame(CRASH, is_carried=True), other], [])
+    problems, _ = faults.merge_by_fault([blame(OOM), blame(CRASH, is_carried=True), other], [])
     assert [(each.cause.object, each.is_carried) for each in problems] == [(ELSEWHERE, False), (WEB, True)]
 
 
@@ -227,7 +229,7 @@ def test_a_further_symptom_of_an_open_problem_is_not_new_and_new_problems_come_f
 def test_an_error_provoked_by_a_negative_test_is_not_a_suspect(name, began, subject):
     test = replace(result("forgery"), name=name, started=at(10), seconds=5)
     assert (
-        _faults.dismiss_provoked_suspect(blame(replace(SUSPECT, since=at(began))), [test]).cause.object
+        faults.dismiss_provoked_suspect(blame(replace(SUSPECT, since=at(began))), [test]).cause.object
         == subject
     )
 
@@ -285,7 +287,8 @@ def test_only_gaps_that_are_new_or_concern_the_change_are_shown_by_default():
     found = decide(comparison, replace(EMPTY, gaps=(internet, old, affected, new)))
     assert found.constant_gaps == (internet, old)
     brief, verbose = (
-        "\n".join(_report.format_verification(found, console.Style(verbose=flag))) for flag in (False, True)
+        "\n".join(verification_report.format_verification(found, console.Style(verbose=flag)))
+        for flag in (False, True)
     )
     assert (
         brief.count("not checked:"),
@@ -300,7 +303,7 @@ def test_the_verdict_line_has_at_most_100_characters(command):
     verification = make_verification(
         colour="unknown", pending=("x",), failed_command=command, coverage=ONLY_READY
     )
-    line = _report.format_verification(verification, console.Style())[-1]
+    line = verification_report.format_verification(verification, console.Style())[-1]
     assert line.startswith("unknown: ")
     assert len(line) <= 100
 
@@ -317,7 +320,7 @@ def test_the_verdict_line_has_at_most_100_characters(command):
 def test_progress_counts_the_syncs_instead_of_naming_one(kind, pending, line):
     stages = {"a": "applied", "b": "checking", "c": "under way", "d": "behind"}
     deliveries = [Delivery(Ref(kind, "ops", name), "git", stage) for name, stage in stages.items()]
-    assert _progress.describe_syncs(deliveries, [f"{kind} ops/{pending}"]) == line
+    assert sync_progress.describe_syncs(deliveries, [f"{kind} ops/{pending}"]) == line
 
 
 @pytest.mark.parametrize(("baseline", "stops"), [("older", False), (compare_with().earlier.run.id, True)])
@@ -325,14 +328,14 @@ def test_a_problem_stops_the_scenarios_unless_it_is_open_from_an_earlier_change(
     comparison = compare_with()
     comparison.state = VerificationState(problems=(OpenProblem(CRASH, (CHECK,), baseline),))
     assert (
-        _relevance.stops_scenarios(comparison, entry(CRASH)),
-        _relevance.stops_scenarios(comparison, entry(OOM)),
+        relevance.stops_scenarios(comparison, entry(CRASH)),
+        relevance.stops_scenarios(comparison, entry(OOM)),
     ) == (stops, True)
 
 
 def test_an_affected_object_is_named_once_with_the_signal_that_it_lost():
     lost = Cause(DB, "SignalLost", "its logs: none arrive, although it worked in an earlier run")
-    [problem], _ = _faults.merge_by_fault([blame(CRASH), blame(Cause(DB, "NewErrorLogged")), blame(lost)], [])
+    [problem], _ = faults.merge_by_fault([blame(CRASH), blame(Cause(DB, "NewErrorLogged")), blame(lost)], [])
     assert problem.cause.effects == (f"{DB} (NewErrorLogged; its logs: none arrive)",)
 
 
@@ -342,7 +345,7 @@ def test_an_affected_object_is_named_once_with_the_signal_that_it_lost():
 def test_a_warning_does_not_repeat_the_change_and_revert_command_of_a_problem(commit, shown):
     change = {"change": "edit", "revert": "git revert"}
     warning = replace(blame(replace(OOM, warning=True, commit=commit, **change)), scenarios=())
-    _, [kept] = _faults.merge_by_fault([blame(replace(CRASH, commit="a", **change))], [warning])
+    _, [kept] = faults.merge_by_fault([blame(replace(CRASH, commit="a", **change))], [warning])
     assert (kept.cause.change, kept.cause.revert) == shown
 
 

@@ -5,21 +5,21 @@ from datetime import UTC, datetime
 
 import pytest
 
-from clusterspec.findings.ref import Ref
-from clusterspec.health import Snapshot
-from clusterspec.reports import brief
-from clusterspec.reports.digest import Digest, DigestEntry, build_digest
-from clusterspec.reports.model import Cause, Conclusion, Entry, Item, NotJudged, Pin, Verdict
-from clusterspec.reports.run_evaluation import evaluate_run
-from clusterspec.verify import verdict
-from clusterspec.verify.comparison import Comparison
-from clusterspec.verify.consumers import Delivery
-from clusterspec.verify.coverage import NO_BASELINE, Coverage, ObjectCoverage
-from clusterspec.verify.earlier import BaselineRun
-from clusterspec.verify.revision import GitHistory, TargetCommit
-from clusterspec.verify.verdict import Evidence
-from clusterspec.verify.watch import ClusterObservation
-from clusterspec.websites.promises import HOSTS_RESPOND, STILL_SERVED, URGENT_ALERTS
+from clusterspec.check.health import Snapshot
+from clusterspec.check.websites.promises import HOSTS_RESPOND, STILL_SERVED, URGENT_ALERTS
+from clusterspec.core.findings.ref import Ref
+from clusterspec.reports.evaluation.digest import Digest, DigestEntry, build_digest
+from clusterspec.reports.evaluation.run_evaluation import evaluate_run
+from clusterspec.reports.exports import brief
+from clusterspec.reports.record.model import Cause, Conclusion, Entry, Item, NotJudged, Pin, Verdict
+from clusterspec.verify.gitops.consumers import Delivery
+from clusterspec.verify.gitops.revision import GitHistory, TargetCommit
+from clusterspec.verify.memory.earlier import BaselineRun
+from clusterspec.verify.settling.watch import ClusterObservation
+from clusterspec.verify.verdicts import verdict
+from clusterspec.verify.verdicts.comparison import Comparison
+from clusterspec.verify.verdicts.coverage import NO_BASELINE, Coverage, ObjectCoverage
+from clusterspec.verify.verdicts.verdict import Evidence
 from tests.unit.reports.made import run
 from tests.unit.verify.states import (
     CHECK,

@@ -5,7 +5,7 @@ from __future__ import annotations
 from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
-from clusterspec.probes.browser.providers._flow import complete_flow
+from clusterspec.probes.browser.providers.flow import complete_flow
 
 if TYPE_CHECKING:
     from playwright.sync_api import Page

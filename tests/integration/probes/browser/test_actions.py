@@ -9,7 +9,7 @@ from typing import Any
 
 import pytest
 
-from clusterspec import suites
+from clusterspec.core import suites
 from tests.unit.probes.browser.places import Reply, site
 
 KEY, UNSAVED_SECRET = "correct-horse-key", "prefilled-battery"

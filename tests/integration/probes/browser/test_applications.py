@@ -8,12 +8,12 @@ from typing import NamedTuple
 
 import pytest
 
-from clusterspec.applications.catalogue import APPLICATIONS
-from clusterspec.applications.harbor import pages as harbor_pages
-from clusterspec.applications.vault import pages as vault_pages
 from clusterspec.probes.browser.outcomes import Refused, Stuck
 from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, Browser, Visitor
 from clusterspec.probes.browser.site import Held, Site
+from clusterspec.probes.products.catalogue import APPLICATIONS
+from clusterspec.probes.products.harbor import pages as harbor_pages
+from clusterspec.probes.products.vault import pages as vault_pages
 from tests.recorded import answers
 from tests.unit.probes.browser.places import Reply, World, listening_site
 

@@ -6,7 +6,8 @@ from contextlib import contextmanager
 import pytest
 
 from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
-from clusterspec.probes.browser.providers import _flow, authentik
+from clusterspec.probes.browser.providers import authentik
+from clusterspec.probes.browser.providers import flow as provider_flow
 from clusterspec.probes.browser.session import Browser, BrowserTimedOut, Visitor
 from tests.recorded import answers
 from tests.unit.probes.browser.places import Reply, World, site
@@ -90,7 +91,7 @@ def test_a_refusal_quotes_the_message_from_authentik(
 
 
 def test_an_unknown_stage_is_quoted(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(_flow, "PATIENCE_SECONDS", 1.0)
+    monkeypatch.setattr(provider_flow, "PATIENCE_SECONDS", 1.0)
     with flow(browser, '["ak-stage-identification", "ak-stage-captcha"]') as visitor:
         outcome = authentik.sign_in(visitor.page, "ada", "right")
     assert isinstance(outcome, Stuck)

@@ -6,8 +6,8 @@ from collections.abc import Callable, Iterator
 import pytest
 
 from clusterspec.probes.browser import user_login
-from clusterspec.probes.browser._page_tokens import PageTokens
 from clusterspec.probes.browser.outcomes import Arrived, Refused
+from clusterspec.probes.browser.page_tokens import PageTokens
 from clusterspec.probes.browser.screens import Window
 from clusterspec.probes.browser.session import Browser, host_of
 from tests.integration.probes.browser.test_any_login import (

@@ -10,7 +10,7 @@ from urllib.parse import parse_qs
 
 import pytest
 
-from clusterspec import suites
+from clusterspec.core import suites
 from tests.unit.probes.browser import data_records
 from tests.unit.probes.browser.places import site
 

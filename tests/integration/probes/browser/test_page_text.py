@@ -6,7 +6,7 @@ import pytest
 from playwright.sync_api import Page
 
 from clusterspec.probes.browser import elements
-from clusterspec.probes.browser._page_text import may_have_words, read_page_texts
+from clusterspec.probes.browser.page_text import may_have_words, read_page_texts
 from clusterspec.probes.browser.session import Browser
 from tests.unit.probes import logins
 from tests.unit.probes.logins import FRONT, Web

@@ -7,12 +7,12 @@ from types import SimpleNamespace
 import pytest
 from playwright.sync_api import Page
 
-from clusterspec._recorder.naming import Replica
-from clusterspec._recorder.sentences import Writer
-from clusterspec.probes.browser._interactions import wait_for_websockets
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.journeys.recorder.naming import Replica
+from clusterspec.journeys.recorder.sentences import Writer
+from clusterspec.probes.browser.interactions import wait_for_websockets
 from clusterspec.probes.browser.session import Browser
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.redaction.redactor import Redactor
 
 
 @pytest.fixture

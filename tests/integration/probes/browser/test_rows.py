@@ -5,8 +5,8 @@ from hypothesis import given, settings
 from hypothesis import strategies as st
 
 from clusterspec.probes.browser import data_verdicts, rows
-from clusterspec.probes.browser._matches import find_matches, hover_to_reveal
 from clusterspec.probes.browser.data_record import DataRecord
+from clusterspec.probes.browser.matches import find_matches, hover_to_reveal
 from tests.unit.probes.browser.places import World
 
 UNIQUE = "u0123456789"

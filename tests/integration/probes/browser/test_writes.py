@@ -12,7 +12,7 @@ from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
 import pytest
 
-from clusterspec import suites
+from clusterspec.core import suites
 
 TOKEN = "aL3rt9Token8Value7Qq6Ww"
 PAGE = """<meta charset=utf-8><label>Item <input id=item></label><label>Count <input type=number></label>

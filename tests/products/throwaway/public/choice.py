@@ -12,14 +12,16 @@ import sys
 import tempfile
 from pathlib import Path
 
-from clusterspec._throwaway import serving, step_sources, working_tree
-from clusterspec._throwaway.placeholders import Placeholders
-from clusterspec._throwaway.plan import build_plan
-from clusterspec._throwaway.rewriting import Rewriter
-from clusterspec._throwaway.selection import Request
-from clusterspec.inventory import load
-from clusterspec.inventory.problem import UserError
-from clusterspec.repository.rules._bootstrap.first_steps import list_first_steps
+from clusterspec.bootstrap.repository.simulation.first_steps import list_first_steps
+from clusterspec.bootstrap.throwaway.cluster import serving
+from clusterspec.bootstrap.throwaway.planning import step_sources
+from clusterspec.bootstrap.throwaway.planning.plan import build_plan
+from clusterspec.bootstrap.throwaway.planning.selection import Request
+from clusterspec.bootstrap.throwaway.rewrite import working_tree
+from clusterspec.bootstrap.throwaway.rewrite.placeholders import Placeholders
+from clusterspec.bootstrap.throwaway.rewrite.rewriting import Rewriter
+from clusterspec.target.inventory import load
+from clusterspec.target.inventory.problem import UserError
 
 _SECRET_OR_VOLUME = re.compile(
     r"secretKeyRef|secretRef|existingSecret|'(External|Sealed)?Secret'"

@@ -13,9 +13,9 @@ from pathlib import Path
 
 import yaml
 
-from clusterspec import paths
-from clusterspec.provisioning.lab import certificates
-from clusterspec.provisioning.lab.artifacts import conda
+from clusterspec.core import paths
+from clusterspec.target import certificates
+from clusterspec.target.programs import conda
 from tests.products.throwaway import images, repositories
 from tests.products.throwaway.engine import HERE, Engine, start_engine
 from tests.products.throwaway.production import RESOLVER, Production

@@ -26,7 +26,7 @@ import dns.message
 import dns.rdatatype
 import dns.rrset
 
-from clusterspec.provisioning.lab import certificates
+from clusterspec.target import certificates
 from tests.products.throwaway.production import RESOLVER
 from tests.products.throwaway.public.substitution import Substitution
 

@@ -13,7 +13,7 @@ from collections import defaultdict
 from collections.abc import Callable
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import pins
+from clusterspec.lab.artifacts import pins
 
 _STAND_IN = Path(__file__).with_name("stand_in.py").read_text()
 _ENVOY_CONTROLLER = "gateway.envoyproxy.io/gatewayclass-controller"

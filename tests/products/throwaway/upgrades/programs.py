@@ -12,10 +12,11 @@ import subprocess
 from collections.abc import Iterator, Sequence
 from pathlib import Path
 
-from clusterspec.provisioning.lab.artifacts import cache as caches
-from clusterspec.provisioning.lab.artifacts import conda, pins
-from clusterspec.provisioning.lab.artifacts.cache_layout import CacheLayout
-from clusterspec.provisioning.lab.artifacts.progress import Task, silent
+from clusterspec.lab.artifacts import pins
+from clusterspec.target.programs import cache as caches
+from clusterspec.target.programs import conda
+from clusterspec.target.programs.cache_layout import CacheLayout
+from clusterspec.target.programs.progress import Task, silent
 from tests.products.throwaway import debian, images
 from tests.products.throwaway.images import Release
 

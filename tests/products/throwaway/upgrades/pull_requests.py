@@ -16,7 +16,8 @@ from pathlib import Path
 
 import yaml
 
-from clusterspec.provisioning.lab.artifacts import conda, pins
+from clusterspec.lab.artifacts import pins
+from clusterspec.target.programs import conda
 from tests.products.throwaway import repositories
 from tests.products.throwaway.engine import Engine, start_engine
 from tests.products.throwaway.public.internet import _HELM_RELEASE_CRD

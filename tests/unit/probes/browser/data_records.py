@@ -10,6 +10,7 @@ from pathlib import Path
 
 import pytest
 
+from clusterspec.journeys.steps.journey import JOURNEY
 from clusterspec.probes.browser.data_record import (
     Alert,
     DataRecord,
@@ -19,8 +20,7 @@ from clusterspec.probes.browser.data_record import (
     Write,
     WritePattern,
 )
-from clusterspec.runner import scenarios
-from clusterspec.steps.vocabulary.library.journey import JOURNEY
+from clusterspec.runner.collection import scenarios
 
 FOLDER = Path(__file__).with_name("records")
 _TYPES = {

@@ -2,9 +2,9 @@
 
 from dataclasses import replace
 
-from clusterspec.probes.browser._content import Content
-from clusterspec.probes.browser._login.observation import Observation
-from clusterspec.probes.browser._login.progress import Progress
+from clusterspec.probes.browser.content import Content
+from clusterspec.probes.browser.login_engine.observation import Observation
+from clusterspec.probes.browser.login_engine.progress import Progress
 from clusterspec.probes.browser.screens import Control, Screen
 from tests.unit.probes.browser.replay import ReplayedDriver, build_request
 

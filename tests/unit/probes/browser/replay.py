@@ -9,10 +9,10 @@ from contextlib import ExitStack, contextmanager
 from dataclasses import replace
 from pathlib import Path
 
-from clusterspec.probes.browser._content import Content
-from clusterspec.probes.browser._login.engine import Engine
-from clusterspec.probes.browser._login.observation import Observation
-from clusterspec.probes.browser._login.request import PATIENCE_SECONDS, LoginRequest
+from clusterspec.probes.browser.content import Content
+from clusterspec.probes.browser.login_engine.engine import Engine
+from clusterspec.probes.browser.login_engine.observation import Observation
+from clusterspec.probes.browser.login_engine.request import PATIENCE_SECONDS, LoginRequest
 from clusterspec.probes.browser.outcomes import Arrived, Refused
 from clusterspec.probes.browser.screens import Control, Screen
 from clusterspec.probes.browser.session import host_and_port_of, strip_query

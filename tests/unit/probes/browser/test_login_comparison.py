@@ -4,9 +4,9 @@ from dataclasses import replace
 
 import pytest
 
-from clusterspec.probes.browser._login import comparison
-from clusterspec.probes.browser._login.progress import Comparison
 from clusterspec.probes.browser.errors import BrowserError
+from clusterspec.probes.browser.login_engine import comparison
+from clusterspec.probes.browser.login_engine.progress import Comparison
 from clusterspec.probes.browser.outcomes import Arrived, Stuck
 from clusterspec.probes.browser.screens import Control
 from tests.unit.probes.browser.pages import (

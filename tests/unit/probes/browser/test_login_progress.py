@@ -2,7 +2,7 @@
 
 import pytest
 
-from clusterspec.probes.browser._login.request import IDENTITY_PROVIDER_LABEL
+from clusterspec.probes.browser.login_engine.request import IDENTITY_PROVIDER_LABEL
 from clusterspec.probes.browser.screens import Control
 from tests.unit.probes.browser.pages import (
     APP,

@@ -4,10 +4,10 @@ from dataclasses import astuple, replace
 
 import pytest
 
-from clusterspec.probes.browser._login import verdicts
-from clusterspec.probes.browser._login.progress import Comparison
-from clusterspec.probes.browser._login.request import IDENTITY_PROVIDER_LABEL as IDP
-from clusterspec.probes.browser._login.waits import BRIEF, LONG, NORMAL, NOW, UNTIL_TIMEOUT
+from clusterspec.probes.browser.login_engine import verdicts
+from clusterspec.probes.browser.login_engine.progress import Comparison
+from clusterspec.probes.browser.login_engine.request import IDENTITY_PROVIDER_LABEL as IDP
+from clusterspec.probes.browser.login_engine.waits import BRIEF, LONG, NORMAL, NOW, UNTIL_TIMEOUT
 from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, Stuck
 from clusterspec.probes.browser.screens import Control
 from tests.unit.probes.browser.pages import (

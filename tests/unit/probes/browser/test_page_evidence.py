@@ -2,11 +2,11 @@
 
 import pytest
 
-from clusterspec.probes.browser._accessibility import measure_similarity
-from clusterspec.probes.browser._activity import PageEvent, summarize_events
-from clusterspec.probes.browser._urls import format_url
-from clusterspec.probes.web._error_text import extract_error_text, is_error_document
-from clusterspec.redaction import _excerpts
+from clusterspec.core.redaction import excerpts
+from clusterspec.probes.browser.accessibility import measure_similarity
+from clusterspec.probes.browser.activity import PageEvent, summarize_events
+from clusterspec.probes.browser.urls import format_url
+from clusterspec.probes.web.error_text import extract_error_text, is_error_document
 
 
 @pytest.mark.parametrize(
@@ -77,7 +77,7 @@ def test_errors_are_quoted_once_and_before_later_messages():
 
 def test_secrets_are_redacted_from_a_quoted_response_body():
     event = PageEvent(0, "HTTP 400", f"<p>a<b>c is wrong, {'x1' * 10}</p>", is_body=True)
-    with _excerpts.use_replacer(lambda text: text.replace("a<b>c", "[redacted]")):
+    with excerpts.use_replacer(lambda text: text.replace("a<b>c", "[redacted]")):
         assert event.describe() == "HTTP 400 “[redacted] is wrong, (not shown)”"
 
 

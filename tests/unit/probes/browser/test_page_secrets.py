@@ -8,9 +8,9 @@ import pytest
 from hypothesis import given
 from hypothesis import strategies as st
 
+from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.probes.browser import page_secrets, page_traces
-from clusterspec.probes.browser._urls import format_url
-from clusterspec.redaction.redactor import Redactor
+from clusterspec.probes.browser.urls import format_url
 
 TOKEN, KNOWN = "k7Qw2zR9mX4vB8nL3pT6yH1c", "plum kettle orbit"
 REDACTOR = Redactor([("password", KNOWN)])

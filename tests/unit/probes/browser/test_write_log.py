@@ -4,7 +4,7 @@ import json
 
 import pytest
 
-from clusterspec.probes.browser import _launch, refused_writes
+from clusterspec.probes.browser import launch, refused_writes
 from clusterspec.probes.browser.data_record import DataRecord, WritePattern
 
 TEXT = 'Boil "two" eggs & tea'
@@ -115,6 +115,6 @@ def test_a_pattern_selects_by_method_path_and_status(target, status, expected):
 
 @pytest.mark.parametrize(("has_shell", "is_kept"), [(True, True), (False, False)])
 def test_the_full_browser_gets_a_short_tmpdir_even_without_a_window(monkeypatch, has_shell, is_kept):
-    monkeypatch.setattr(_launch.shutil, "which", lambda _name: has_shell)
-    assert (_launch.choose_tmpdir("/x" * 40, headed=False) == "/x" * 40) is is_kept
-    assert _launch.choose_tmpdir("/x", headed=False) == "/x"
+    monkeypatch.setattr(launch.shutil, "which", lambda _name: has_shell)
+    assert (launch.choose_tmpdir("/x" * 40, headed=False) == "/x" * 40) is is_kept
+    assert launch.choose_tmpdir("/x", headed=False) == "/x"

@@ -1,0 +1,124 @@
+"""The provider that destroys and rebuilds a user's cluster (`--target=terraform`)."""
+
+from collections.abc import Sequence
+from dataclasses import dataclass, replace
+
+from clusterspec.bootstrap.rebuild import agreement, run, start, states
+from clusterspec.bootstrap.rebuild.site import RebuildContext
+from clusterspec.target import credentials, rebuild_journal
+from clusterspec.target.consent import Consent
+from clusterspec.target.existing import ExistingProvider
+from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory.problem import UserError
+from clusterspec.target.kubeconfig import Kubeconfig
+from clusterspec.target.provider import LeftoverResources, ProviderOptions
+from clusterspec.target.target import Target
+
+
+@dataclass(frozen=True, slots=True)
+class BuildItem:
+    """A phase of the build, or a Terraform resource that the build planned to change.
+
+    `name` is the phase's name or the resource's address. `needs` lists the phases before a phase.
+    """
+
+    name: str
+    needs: Sequence[str] = ()
+
+
+class RebuildProvider(ExistingProvider):
+    """Attaches like `ExistingProvider`, and destroys the cluster only if the options confirm it."""
+
+    def __init__(self, inventory: Inventory, options: ProviderOptions) -> None:
+        super().__init__(inventory, options)
+        self._options = options
+        self._consent = options.rebuild or Consent(None)
+        self._built_units: list[BuildItem] = []
+
+    @property
+    def inventory(self) -> Inventory:
+        """The inventory with the identity of the newest rebuild, which another process may have made just now."""
+        cluster = replace(
+            self._described.cluster, identity=agreement.resolve_current_identity(self._described)
+        )
+        return replace(self._described, cluster=cluster)
+
+    @property
+    def capabilities(self) -> frozenset[str]:
+        """The capabilities of an existing cluster, plus rebuilding."""
+        repeatable = self._described.rebuild is not None and self._described.rebuild.repeatable
+        return super().capabilities | {"rebuild", *(["second-bootstrap"] if repeatable else [])}
+
+    def _find_context(self) -> Kubeconfig:
+        return credentials.load_kube_context(
+            self.inventory, server=rebuild_journal.read_last_server_url(self._described.cluster.name)
+        )
+
+    def generation(self) -> str:
+        """The identity of the cluster; "" while it is destroyed."""
+        return (
+            ""
+            if rebuild_journal.find_unconverged(self._described.cluster.name)
+            else self.inventory.cluster.identity or ""
+        )
+
+    def check(self) -> None:
+        """Check that a rebuild may begin. Raises UserError, which lists the plans if they are not confirmed."""
+        options = self._options
+        with start.rebuild(self._described, self._consent, options.listener, obstacles=options.obstacles):
+            pass
+
+    def destroy(self) -> None:
+        """Destroy the ephemeral layers by the plans that the user agreed to."""
+        with start.rebuild(self._described, self._consent, self._options.listener) as rebuild_run:
+            rebuild_run.build = self._options.build
+            rebuild_run.run_phases(rebuild_run.destruction)
+
+    def build(self) -> Target:
+        """Run the user's bootstrap command (`rebuild.procedure`), verify the new cluster, and return it.
+
+        After `destroy`, this continues the same rebuild. If the cluster is running, it is bootstrapped a second time.
+        """
+        pending_rebuild = rebuild_journal.find_unconverged(self._described.cluster.name)
+        open_run = start.rebuild if pending_rebuild else start.repeat_procedure
+        # `destroy` has already started the journal, so continuing is always a resume. But a bootstrap command that
+        # was already attempted is only retried if the caller's original consent asks to resume.
+        with open_run(
+            self._described, replace(self._consent, resume=True), self._options.listener
+        ) as rebuild_run:
+            if pending_rebuild and pending_rebuild.begun("procedure") and not self._consent.resume:
+                raise rebuild_run.explained(
+                    UserError("the bootstrap procedure has already run and is only repeated on request", "")
+                )
+            # With `thorough`, the remaining phases run after a failure that leaves the cluster running.
+            rebuild_run.build, rebuild_run.thorough = self._options.build, True
+            phase_names = [phase.name for phase in rebuild_run.construction]
+            self._built_units = [
+                BuildItem(name, phase_names[:number]) for number, name in enumerate(phase_names)
+            ]
+            try:
+                # A destroy that failed is not completed here: the user has to see why.
+                rebuild_run.run_phases(
+                    rebuild_run.construction, after=rebuild_run.destruction if pending_rebuild else ()
+                )
+            finally:
+                self._built_units += [BuildItem(address) for address in sorted(rebuild_run.planned)]
+        return self.attach()
+
+    def units(self) -> Sequence[BuildItem]:
+        """Return the phases and resources of this provider's last build."""
+        return self._built_units
+
+    def persistent_layers(self) -> dict[str, str]:
+        """The fingerprint of the state of each persistent layer."""
+        rebuild = self._described.rebuild
+        layers = (
+            layer
+            for layer in (states.resolve(rebuild) if rebuild else ())
+            if layer.spec.lifecycle == "persistent"
+        )
+        return {layer.name: layer.state().digest[:16] for layer in layers}
+
+    def residue(self) -> LeftoverResources:
+        """Return the resources that remain of the ephemeral layers."""
+        return LeftoverResources(run.list_leftovers(RebuildContext.of(self.inventory)))

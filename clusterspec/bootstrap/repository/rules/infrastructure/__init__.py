@@ -1,0 +1,1 @@
+"""Rules about the platform below the applications: nodes, networks, DNS, Terraform layers and documents."""

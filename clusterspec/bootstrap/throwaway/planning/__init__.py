@@ -1,0 +1,1 @@
+"""Decides what a throwaway cluster deploys, from the repository alone."""

@@ -1,0 +1,1 @@
+"""Formats the results of commands, and generates the references of the manual."""

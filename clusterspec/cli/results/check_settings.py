@@ -1,0 +1,54 @@
+"""The ``settings`` key in the JSON of ``clusterspec check``: the discovered inventory plus user settings.
+
+`check` does not require an inventory file, so one is inferred from the cluster's objects.
+"""
+
+from __future__ import annotations
+
+import argparse
+from dataclasses import replace
+from itertools import starmap
+from pathlib import Path
+from typing import TYPE_CHECKING
+
+if TYPE_CHECKING:
+    from clusterspec.check.health import Snapshot
+    from clusterspec.cli.user_settings import UserSettings
+    from clusterspec.cli.workflows.checking import ClusterCheck
+    from clusterspec.target.inventory import Inventory
+
+
+def discover_settings(
+    args: argparse.Namespace, check: ClusterCheck, snapshot: Snapshot, version: str
+) -> dict[str, str]:
+    """Return the flattened inventory. No verdict needs it, so it is discovered only for full JSON output."""
+    if args.output != "json" or args.short:
+        return {}
+    from clusterspec.cli.discovery import survey
+    from clusterspec.cli.discovery.draft import DiscoverySources
+    from clusterspec.target.inventory import InventoryErrors
+    from clusterspec.target.inventory.write import flatten_inventory
+
+    sources = DiscoverySources(check.access.path, check.api.vantage, Path("check.toml").absolute())
+    try:
+        return flatten_inventory(
+            apply_user_settings(survey.infer_inventory(sources, snapshot, version), check.owner)
+        )
+    except InventoryErrors:
+        return {}  # an invalid inferred inventory must not fail the check
+
+
+def apply_user_settings(inventory: Inventory, owner: UserSettings) -> Inventory:
+    """Apply the user's settings to a discovered inventory."""
+    from clusterspec.target.inventory.cluster import PromisedBackup
+
+    expectations = owner.expectations
+    cluster = replace(
+        inventory.cluster,
+        optional_nodes=expectations.optional_nodes,
+        idle_workloads=(*inventory.cluster.idle_workloads, *expectations.idle_workloads),
+        operators=tuple(path.absolute() for path in expectations.operator_files),
+        promised_backups=tuple(starmap(PromisedBackup, expectations.promised_backups.items())),
+        disabled_rules=tuple(sorted(expectations.disabled)),
+    )
+    return replace(inventory, cluster=cluster, accepted=owner.accepted)

@@ -1,0 +1,229 @@
+"""Builds the output of ``clusterspec explain``."""
+
+import sys
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass
+from functools import partial
+from pathlib import Path
+
+from pytest_bdd import exceptions
+from pytest_bdd.parser import ScenarioTemplate
+
+from clusterspec.check.diagnosis import causes
+from clusterspec.check.diagnosis.known_issue import KnownIssue
+from clusterspec.check.diagnosis.scenario import Name
+from clusterspec.cli.output import CommandResult, Failure
+from clusterspec.core.findings.slugs import format_reason
+from clusterspec.core.suites import Suite, list_files
+from clusterspec.journeys.features import feature_files
+from clusterspec.journeys.features.gherkin import FeatureParser
+from clusterspec.lab.faults import catalogue, fault
+from clusterspec.reports import rbac
+from clusterspec.reports.text.console import Style
+
+_PROFILES = (
+    "smoke",
+    "readonly",
+    "next-node",
+    "conformance",
+    "disruptive",
+    "bootstrap",
+    "decision",
+    "planned",
+)
+
+
+@dataclass(frozen=True, slots=True)
+class ScenarioDefinition:
+    """A scenario as defined in its feature file."""
+
+    name: Name
+    template: ScenarioTemplate
+    file: Path
+
+    @property
+    def tags(self) -> list[str]:
+        """The tags of the scenario and of its feature, rule and example tables."""
+        template = self.template
+        tagged_elements = (template, template.feature, template.rule, *template.examples)
+        return sorted({tag for element in tagged_elements if element is not None for tag in element.tags})
+
+    def get_tag_values(self, prefix: str) -> list[str]:
+        """Return the values of the scenario's ``@PREFIX:VALUE`` tags."""
+        return [tag.partition(":")[2] for tag in self.tags if tag.startswith(f"{prefix}:")]
+
+
+def load_scenarios(suites: Iterable[Suite]) -> dict[str, ScenarioDefinition]:
+    """Load all scenarios, keyed by id. Raises ``Failure`` for a file that is not valid Gherkin."""
+    by_id: dict[str, ScenarioDefinition] = {}
+    for suite in suites:
+        for file in list_files(suite.features):
+            try:
+                feature = FeatureParser(str(file.parent), file.name, feature_files.encoding_of(file)).parse()
+            except (exceptions.GherkinParseError, KeyError, UnicodeDecodeError) as error:
+                raise Failure(f"{file} cannot be read as Gherkin: {str(error).splitlines()[0]}") from None
+            feature_name = file.relative_to(suite.features).with_suffix("").as_posix()
+            for template in feature.scenarios.values():
+                for tag in filter(lambda tag: tag.startswith("id:"), template.tags):
+                    by_id[tag[3:]] = ScenarioDefinition(Name(feature_name, tag[3:]), template, file)
+    return by_id
+
+
+def list_scenarios(definitions: Sequence[ScenarioDefinition]) -> CommandResult:
+    """List the scenarios, grouped by feature."""
+    lines: list[str] = []
+    for number, definition in enumerate(definitions):
+        if not number or definitions[number - 1].file != definition.file:
+            lines.append(f"{definition.name.feature}: {definition.template.feature.name}")
+        lines.append(f"  {definition.name.id:<40} {definition.template.name}")
+    data = [
+        {"id": definition.name.id, "feature": definition.name.feature, "title": definition.template.name}
+        for definition in definitions
+    ]
+    return CommandResult("\n".join(lines), {"scenarios": data})
+
+
+def explain_scenario(definition: ScenarioDefinition, inventory: Path | None) -> CommandResult:
+    """Describe a scenario: its steps, its purpose, its prerequisites and the faults that it detects."""
+    template, name = definition.template, definition.name
+    descriptions = (
+        template.description,
+        template.rule.description if template.rule else "",
+        template.feature.description,
+    )
+    paragraphs = [
+        " ".join(description.split()) for description in descriptions if description and description.strip()
+    ]
+    faults = [known_fault for known_fault in catalogue.discover().values() if _must_fail(known_fault, name)]
+    facts: dict[str, Sequence[str]] = {
+        "Profiles": [profile for profile in _PROFILES if profile in definition.tags],
+        "Needs": definition.get_tag_values("needs"),
+        "Capabilities": definition.get_tag_values("requires"),
+        "Touches": definition.get_tag_values("touches"),
+        "Rights": sorted(
+            {
+                permission
+                for by_scenario in rbac.load_recorded_permissions().values()
+                for permission in by_scenario.get(name.id, ())
+            }
+        ),
+        "Faults": [known_fault.slug for known_fault in faults],
+        "Known causes": sorted({known_fault.cause for known_fault in faults}),
+        "Baseline": list(_read_pins(inventory, name.id)),
+    }
+    steps = list(_format_gherkin(template))
+    reasons = (line for paragraph in paragraphs for line in Style.for_stream(sys.stdout).paragraph(paragraph))
+    parts = [
+        f"{name.id}: {template.name}\n{definition.file}:{template.line_number}",
+        "\n".join(f"  {line}" for line in steps),
+        "\n".join([f"Why it matters: {template.feature.name}", *reasons]),
+        "\n".join(_format_fields({label: ", ".join(values) for label, values in facts.items()})),
+    ]
+    data = {
+        "id": name.id,
+        "title": template.name,
+        "file": definition.file,
+        "line": template.line_number,
+        "steps": steps,
+    }
+    json_fields = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
+    return CommandResult(
+        "\n\n".join(parts), {**data, "feature": template.feature.name, "why": paragraphs, **json_fields}
+    )
+
+
+def _must_fail(known_fault: fault.Fault, name: Name) -> bool:
+    """Return whether injecting the fault must fail the scenario or one of its example rows."""
+    return any(name.matches(pattern.partition("[")[0]) for pattern in known_fault.must_fail)
+
+
+def _format_gherkin(template: ScenarioTemplate) -> Iterator[str]:
+    for step in template.steps:
+        yield f"{step.keyword.strip()} {step.name}"
+        yield from _format_table(step.datatable.raw() if step.datatable else ())
+    for table in template.examples:
+        yield " ".join(["Examples:", *(f"@{tag}" for tag in sorted(table.tags))])
+        yield from _format_table([table.example_params, *table.examples])
+
+
+def _format_table(rows: Sequence[Sequence[object]]) -> Iterator[str]:
+    widths = [max(len(str(cell)) for cell in column) for column in zip(*rows, strict=True)]
+    for row in rows:
+        yield f"  | {' | '.join(str(cell).ljust(width) for cell, width in zip(row, widths, strict=True))} |"
+
+
+def _read_pins(inventory: Path | None, scenario_id: str) -> Iterator[str]:
+    """Yield the scenario's expected results from the inventory's pins file."""
+    file = inventory.with_suffix(".pins") if inventory else None
+    for line in (
+        file.read_text(encoding="utf-8-sig", errors="replace").splitlines() if file and file.is_file() else ()
+    ):
+        if line.startswith((f"{scenario_id}:", f"{scenario_id}[")):
+            yield line.removeprefix(scenario_id).removeprefix(": ").strip()
+
+
+def list_shared_steps() -> CommandResult:
+    """List examples of the shared steps, by area."""
+    from clusterspec.cli.results import step_reference
+    from clusterspec.journeys.shared import sentences
+
+    sections = {
+        area: [example for declaration in declarations for example in declaration.examples]
+        for area, declarations in step_reference.group_declarations().items()
+    } | {step_reference.OTHER_STEPS_TITLE: step_reference.list_docstring_examples()}
+    examples = [example.splitlines()[0] for section in sections.values() for example in section]
+    blocks = [
+        f"# {title}\n{step_reference.format_examples(section)}\n" for title, section in sections.items()
+    ]
+    notes = (
+        "Most Then steps may end in `within 30 seconds` or `within 5 minutes`.",
+        (
+            "Before `within`, a step about a URL, hostname or certificate may add `from` and one of: "
+            f"{', '.join(sentences.VANTAGE_BY_PHRASE)}."
+        ),
+        "In quotation marks, {KEY} is replaced with an inventory value: {cluster.domain}, {extra.wiki.host}.",
+        (
+            "Comparisons: is, is not, contains, matches, is at least, is at most, is empty, exists; "
+            "see docs/journeys/steps.md."
+        ),
+    )
+    return CommandResult("\n".join([*blocks, *notes]), {"examples": examples, "notes": notes})
+
+
+def build_explainers() -> dict[str, Callable[[], CommandResult]]:
+    """Map the name of each fault and known cause to a function that explains it."""
+    return {
+        **{slug: partial(_explain_cause, issue) for slug, issue in causes.discover().items()},
+        **{slug: partial(_explain_fault, known_fault) for slug, known_fault in catalogue.discover().items()},
+    }
+
+
+def _explain_fault(known_fault: fault.Fault) -> CommandResult:
+    fields = {
+        "Effect": known_fault.says,
+        "Cause": known_fault.cause,
+        "Must fail": ", ".join(known_fault.must_fail),
+    }
+    data = {
+        "fault": known_fault.slug,
+        "effect": known_fault.says,
+        "cause": known_fault.cause,
+        "must_fail": known_fault.must_fail,
+    }
+    return CommandResult("\n".join([f"{known_fault.slug}: a fault", *_format_fields(fields)]), data)
+
+
+def _explain_cause(issue: KnownIssue) -> CommandResult:
+    fields = {
+        "Rule": format_reason(issue.slug),
+        "Symptom": issue.symptom,
+        "Cause": issue.format_message(),
+        "Cure": issue.remediation,
+        "Reproduce": issue.reproduce,
+    }
+    data = {"slug": issue.slug, **{label.lower(): text for label, text in fields.items()}}
+    return CommandResult("\n".join([f"{issue.slug}: a known cause", *_format_fields(fields)]), data)
+
+
+def _format_fields(fields: Mapping[str, str]) -> Iterator[str]:
+    return Style.for_stream(sys.stdout).fields(fields)

@@ -1,0 +1,4 @@
+"""The foundation of every other package: findings, Kubernetes objects, redaction, stored files, text and paths.
+
+Nothing here contacts a cluster.
+"""

@@ -1,0 +1,1 @@
+"""Parses feature files, and generates the example rows that come from the inventory."""

@@ -1,0 +1,1 @@
+"""The rules that built-in steps report, in one module for each category."""

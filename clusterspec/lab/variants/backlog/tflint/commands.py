@@ -1,0 +1,11 @@
+"""Configure the command that runs TFLint."""
+
+from pathlib import Path
+
+from clusterspec.lab.variants.backlog import checkout
+from clusterspec.target.inventory import Strict
+
+
+def completed(inventory: Strict, _workspace: Path) -> Strict:
+    """Return the inventory with `repository.tflint` set."""
+    return checkout.with_repository_commands(inventory, tflint=("tflint",))

@@ -1,0 +1,1 @@
+"""Derives the verdict, the root causes and the changes of a run from its record."""

@@ -1,0 +1,266 @@
+"""Evaluates each roadmap line from the results of its scenarios. All functions are pure.
+
+The roadmap is a checklist of the platform's capabilities. Each item is called a line and lists the scenarios that
+test it.
+
+A line "holds" (is verified) only if it has at least one required scenario and every scenario that counts towards it
+passed. A failed scenario always counts. A pass against a canned response, which is a stub with a fixed reply,
+proves nothing. A scenario is "pinned to run" if the file of expected results requires it to run.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Iterator, Mapping
+from dataclasses import dataclass, replace
+from enum import Enum
+from itertools import groupby
+from typing import Any
+
+from clusterspec.reports.evaluation.pins import RUN
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult
+from clusterspec.reports.evaluation.substitutes import (
+    Environment,
+    EvidenceKind,
+    Provenance,
+    count_bases,
+    trace_line,
+)
+from clusterspec.reports.record.model import RoadmapLine, Roles, Run, Verdict
+
+
+class State(Enum):
+    """The state of a roadmap line, worst first. A line has the worst state of the scenarios that count towards it."""
+
+    FAILS = "fails"
+    PLANNED = "planned"
+    NOT_COVERED = "not covered"
+    HOLDS = "holds"
+
+    @property
+    def look(self) -> str:
+        """The verdict whose icon and colour represent this state."""
+        return _VERDICT_STYLES[self].value
+
+
+_VERDICT_STYLES = {
+    State.FAILS: Verdict.FAIL,
+    State.PLANNED: Verdict.PLANNED,
+    State.NOT_COVERED: Verdict.UNSUPPORTED,
+    State.HOLDS: Verdict.PASS,
+}
+_PROGRESS = {State.FAILS: 0, State.NOT_COVERED: 1, State.PLANNED: 2, State.HOLDS: 3}
+"""Ranks a line's alternative scenario groups: the group whose lowest value is highest counts."""
+SHOWN_STATES = (State.HOLDS, State.FAILS, State.PLANNED, State.NOT_COVERED)
+LEFT_OUT = "not in this run"
+NOT_NEEDED = "not needed here"
+
+
+@dataclass(frozen=True, slots=True)
+class LineScenario:
+    """One scenario of a line.
+
+    ``result`` is None if the run does not include the scenario. ``word`` is the verdict as it is displayed.
+    """
+
+    id: str
+    state: State
+    word: str
+    result: ScenarioResult | None = None
+    counts: bool = True
+    """False if the line does not need this scenario on this cluster, such as an unused alternative."""
+
+    @property
+    def red(self) -> bool:
+        """Whether the scenario failed, is unknown or was not run."""
+        return self.result is not None and self.result.verdict.red
+
+    @property
+    def waited(self) -> float:
+        """Seconds that the scenario's last step waited, or 0."""
+        steps = self.result.scenario.steps[-1:] if self.result else ()
+        return max((observation.waited for step in steps for observation in step.observations), default=0.0)
+
+
+@dataclass(frozen=True, slots=True)
+class EvaluatedLine:
+    """An evaluated roadmap line.
+
+    ``written`` is the line as the roadmap file defines it. ``parts`` are its scenarios, sorted by state, starting
+    with those that count towards the line.
+    """
+
+    written: RoadmapLine
+    state: State
+    parts: tuple[LineScenario, ...]
+    provenance: Provenance | None = None
+    """The products that the line was tested against; None unless its scenarios passed or failed."""
+
+    @property
+    def summary(self) -> str:
+        """The number of scenarios with each verdict, such as "1 fail, 4 pass"."""
+        counts = Counter(part.word if part.counts else NOT_NEEDED for part in self.parts)
+        return ", ".join(f"{number} {word}" for word, number in counts.items()) or "no scenario"
+
+    @property
+    def red(self) -> bool:
+        """Whether any of the line's scenarios failed, is unknown or was not run."""
+        return any(part.red for part in self.parts)
+
+    @property
+    def compares(self) -> bool:
+        """Whether several of the line's alternative scenario groups passed, so the report compares their timings."""
+        holding = {part.id for part in self.parts if part.state is State.HOLDS}
+        alternatives = self.written.roles.either if self.written.roles else ()
+        return sum(holding.issuperset(group) for group in alternatives) > 1
+
+
+@dataclass(frozen=True, slots=True)
+class Section:
+    """A section of the roadmap."""
+
+    title: str
+    lines: tuple[EvaluatedLine, ...]
+
+    @property
+    def counts(self) -> Mapping[State, int]:
+        """The number of its lines in each state."""
+        return count_by_state(self.lines)
+
+
+def evaluate_lines(run: Run, judged: RunEvaluation) -> tuple[EvaluatedLine, ...]:
+    """Evaluate all lines of the run's roadmap, if it has one."""
+    if run.roadmap is None:
+        return ()
+    results_by_id = {result.scenario.id: result for result in judged.results}
+    pinned = list_pinned_to_run(run)
+    environment = Environment.from_runs([run])
+    return tuple(
+        add_provenance(
+            evaluate_line(written, results_by_id, pinned, conventions=run.roadmap.conventions), environment
+        )
+        for written in run.roadmap.lines
+    )
+
+
+def list_pinned_to_run(run: Run) -> set[str]:
+    """The ids of the scenarios that are pinned to run."""
+    return {name for name, pin in run.pins.items() if pin.expected == RUN}
+
+
+def evaluate_line(
+    written: RoadmapLine,
+    results_by_id: Mapping[str, ScenarioResult],
+    pinned: Collection[str],
+    *,
+    conventions: bool,
+) -> EvaluatedLine:
+    """Decide which of a line's scenarios count, and give the line the worst of their states.
+
+    ``pinned`` holds the ids of scenarios that are pinned to run. ``conventions`` says whether platform-specific
+    checks are enabled.
+    """
+    roles = written.roles or Roles(written.scenarios)
+    parts = {
+        name: _make_part(name, results_by_id.get(name), planned=name in written.planned)
+        for name in roles.scenarios
+    }
+    requirements = set(_iter_requirements(roles, parts))
+    platform_checks = {name for name in roles.conventions if conventions or _was_tried(parts[name])}
+    # These scenarios fail the run, so their line must not appear to hold.
+    failing = {name for name, part in parts.items() if part.red or (name in pinned and _is_unsupported(part))}
+    passed_supporting = {name for name in roles.supporting if parts[name].state is State.HOLDS}
+    if requirements:
+        counted_ids = requirements | platform_checks | failing | passed_supporting
+    else:  # unsupported scenarios count too, so that an untested line cannot hold
+        counted_ids = failing | set(replace(roles, supporting=()).scenarios)
+    ordered = sorted(
+        (replace(part, counts=name in counted_ids) for name, part in parts.items()),
+        key=lambda part: (not part.counts, list(State).index(part.state)),
+    )
+    return EvaluatedLine(written, ordered[0].state if counted_ids else State.NOT_COVERED, tuple(ordered))
+
+
+def add_provenance(evaluated: EvaluatedLine, environment: Environment) -> EvaluatedLine:
+    """Add what the line was tested against. It is not covered if it passed against a canned response."""
+    if evaluated.state not in {State.HOLDS, State.FAILS}:
+        return evaluated
+    executed = [part.id for part in evaluated.parts if part.counts and part.result]
+    passed = {part.id for part in evaluated.parts if part.state is State.HOLDS}
+    provenance = trace_line(evaluated.written, environment, executed, passed)
+    is_unproven = evaluated.state is State.HOLDS and provenance.basis is EvidenceKind.CANNED
+    return replace(
+        evaluated, state=State.NOT_COVERED if is_unproven else evaluated.state, provenance=provenance
+    )
+
+
+def count_holding(evaluated: Iterable[EvaluatedLine]) -> dict[str, int]:
+    """Count the lines that hold, by what they were tested against."""
+    return count_bases(
+        item.provenance.basis for item in evaluated if item.state is State.HOLDS and item.provenance
+    )
+
+
+def group_by_section(judged: Iterable[EvaluatedLine]) -> tuple[Section, ...]:
+    """The lines by their sections, in the order of the file."""
+    return tuple(
+        Section(title, tuple(group))
+        for title, group in groupby(judged, lambda evaluated: evaluated.written.section)
+    )
+
+
+def count_by_state(judged: Iterable[EvaluatedLine]) -> dict[State, int]:
+    """The number of lines in each state."""
+    return dict.fromkeys(SHOWN_STATES, 0) | Counter(evaluated.state for evaluated in judged)
+
+
+def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
+    """Return the ``roadmap`` entry of ``results.json``, or None if the run has no roadmap."""
+    if run.roadmap is None:
+        return None
+    evaluated_lines = evaluate_lines(run, judged)
+    return {
+        "title": run.roadmap.title,
+        "counts": {state.value: number for state, number in count_by_state(evaluated_lines).items()},
+        "tested_against": count_holding(evaluated_lines),
+        "beyond": list(run.roadmap.beyond),
+        "lines": [_encode_line(line) for line in evaluated_lines],
+    }
+
+
+def _encode_line(line: EvaluatedLine) -> dict[str, Any]:
+    provenance = line.provenance
+    return {
+        "section": line.written.section,
+        "text": line.written.text,
+        "note": line.written.note,
+        "state": line.state.value,
+        "summary": line.summary,
+        "scenarios": list(line.written.scenarios),
+        "tested_against": provenance.basis.value if provenance else None,
+        "stand_ins": [substitute.name for substitute in provenance.substitutes] if provenance else [],
+    }
+
+
+def _iter_requirements(roles: Roles, parts: Mapping[str, LineScenario]) -> Iterator[str]:
+    """Yield the ids of a line's requirements: required, best alternative, and optional but supported."""
+    yield from roles.required
+    yield from max(
+        roles.either, key=lambda names: min(_PROGRESS[parts[name].state] for name in names), default=()
+    )
+    yield from (name for name in roles.where_supported if not _is_unsupported(parts[name]))
+
+
+def _is_unsupported(part: LineScenario) -> bool:
+    return part.result is not None and part.result.scenario.verdict is Verdict.UNSUPPORTED
+
+
+def _was_tried(part: LineScenario) -> bool:
+    return part.result is not None and not _is_unsupported(part)
+
+
+def _make_part(name: str, result: ScenarioResult | None, *, planned: bool) -> LineScenario:
+    if result is None:
+        return LineScenario(name, State.PLANNED if planned else State.NOT_COVERED, LEFT_OUT)
+    if result.verdict is Verdict.PASS or result.planned_passes:
+        return LineScenario(name, State.HOLDS, Verdict.PASS.value, result)
+    state = {Verdict.FAIL: State.FAILS, Verdict.PLANNED: State.PLANNED}.get(result.verdict, State.NOT_COVERED)
+    return LineScenario(name, state, result.verdict.value, result)

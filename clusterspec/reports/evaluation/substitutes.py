@@ -1,0 +1,152 @@
+"""Determines what a roadmap line was tested against: the product that it names, or a substitute.
+
+A line is one capability in the roadmap checklist. It may list `products`, such as Gitea, and `parts`, the components
+that it involves. The absence of a substitute proves nothing: a product counts as tested only if the run observed it.
+A line's "basis" is the weakest `EvidenceKind` of its products or, if it lists none, of the substitutes for its parts.
+"""
+
+from collections import Counter
+from collections.abc import Collection, Iterable, Sequence
+from dataclasses import dataclass
+from enum import Enum
+from fnmatch import fnmatchcase
+
+from clusterspec.reports.record.model import Product, RoadmapLine, Run, StandIn
+
+BUILD, PRODUCT, IMITATION, CANNED = KINDS = ("build", "product", "imitation", "canned")
+"""The values of `StandIn.kind`."""
+_IMAGE_PREFIX = "image "
+_CANNED_PREFIXES = ("a web server with one answer of ", "a program that writes the conditions of Terraform")
+"""Identify the canned responses in runs that were saved without `StandIn.kind`."""
+
+
+class EvidenceKind(Enum):
+    """The kind of product that a roadmap line was tested against, strongest evidence first."""
+
+    NAMED = "the named product"
+    OTHER = "another real product"
+    IMITATION = "an imitation"
+    UNIDENTIFIED = "an unidentified product"
+    CANNED = "a canned response"
+
+
+_BASIS_BY_KIND = {
+    BUILD: EvidenceKind.NAMED,
+    PRODUCT: EvidenceKind.OTHER,
+    IMITATION: EvidenceKind.IMITATION,
+    CANNED: EvidenceKind.CANNED,
+}
+
+
+@dataclass(frozen=True, slots=True)
+class Environment:
+    """The substitutes that runs recorded, and the image repositories of the pods that they observed."""
+
+    stand_ins: tuple[StandIn, ...] = ()
+    images: tuple[str, ...] = ()
+
+    @classmethod
+    def from_runs(cls, runs: Sequence[Run]) -> Environment:
+        """Combine runs on one cluster."""
+        stand_ins = dict.fromkeys(stand_in for run in runs for stand_in in run.stand_ins)
+        keys = {key for run in runs for key in run.versions if key.startswith(_IMAGE_PREFIX)}
+        return cls(tuple(stand_ins), tuple(sorted(key.removeprefix(_IMAGE_PREFIX) for key in keys)))
+
+    def find_image(self, patterns: Collection[str]) -> str | None:
+        """Return an image repository whose last path segments match one of the patterns."""
+        for image in self.images:
+            if any(fnmatchcase(f"/{image}", f"*/{pattern}") for pattern in patterns):
+                return image
+        return None
+
+    def find_canned(self, scenario_id: str) -> list[StandIn]:
+        """Return the stubs for the products that a Scenario Outline id names in brackets, as in ``id[Gitea]``."""
+        row = scenario_id.partition("[")[2].removesuffix("]").split(", ")
+        return [
+            stand_in
+            for stand_in in self.stand_ins
+            if stand_in.stands_for in row and classify(stand_in) is EvidenceKind.CANNED
+        ]
+
+
+@dataclass(frozen=True, slots=True)
+class Provenance:
+    """The products behind a line's result. ``observed`` has entries such as "Gitea: image gitea/gitea"."""
+
+    basis: EvidenceKind
+    substitutes: tuple[StandIn, ...] = ()
+    observed: tuple[str, ...] = ()
+
+
+def classify(stand_in: StandIn) -> EvidenceKind:
+    """Return the kind of evidence that a test against this substitute provides."""
+    if not stand_in.kind and stand_in.name.startswith(_CANNED_PREFIXES):
+        return EvidenceKind.CANNED
+    return _BASIS_BY_KIND.get(stand_in.kind, EvidenceKind.UNIDENTIFIED)
+
+
+def find_weakest(bases: Iterable[EvidenceKind]) -> EvidenceKind:
+    """Return the weakest kind of evidence."""
+    return max(bases, key=list(EvidenceKind).index, default=EvidenceKind.UNIDENTIFIED)
+
+
+def count_bases(bases: Iterable[EvidenceKind]) -> dict[str, int]:
+    """Count the lines that hold, by what they were tested against."""
+    totals = Counter(bases)
+    return {basis.value: totals[basis] for basis in EvidenceKind if basis is not EvidenceKind.CANNED}
+
+
+def describe_counts(totals: dict[str, int]) -> str:
+    """Return "3 against the named product, 2 against another real product, 0 against an imitation"."""
+    return ", ".join(
+        f"{total} against {label}"
+        for label, total in totals.items()
+        if total or label != EvidenceKind.UNIDENTIFIED.value
+    )
+
+
+def trace_line(
+    line: RoadmapLine, environment: Environment, executed: Collection[str], passed: Collection[str]
+) -> Provenance:
+    """Determine which products and substitutes a line was tested against.
+
+    ``executed`` has the ids of the line's scenarios that ran, and ``passed`` the ids of the scenarios that passed.
+    """
+    products = [_trace_product(product, environment, passed) for product in line.products]
+    if line.parts is None and not products:
+        # Any substitute may be involved, but a canned response serves only the scenarios that name its product.
+        involved = [
+            stand_in for stand_in in environment.stand_ins if classify(stand_in) is not EvidenceKind.CANNED
+        ]
+    else:
+        involved = [
+            stand_in for stand_in in environment.stand_ins if stand_in.stands_for in (line.parts or ())
+        ]
+    involved += [stand_in for name in executed for stand_in in environment.find_canned(name)]
+    bases = [product.basis for product in products]
+    # If the line lists products, they decide the basis, and only a canned response for another part weakens it.
+    # Otherwise every involved substitute counts, except another build of the named product, which weakens nothing.
+    weakening_bases = {EvidenceKind.CANNED} if products else set(EvidenceKind) - {EvidenceKind.NAMED}
+    bases += weakening_bases.intersection(map(classify, involved))
+    product_substitutes = [stand_in for product in products for stand_in in product.substitutes]
+    return Provenance(
+        find_weakest(bases),
+        tuple(dict.fromkeys((*product_substitutes, *involved))),
+        tuple(entry for product in products for entry in product.observed),
+    )
+
+
+def _trace_product(product: Product, environment: Environment, passed: Collection[str]) -> Provenance:
+    recorded = tuple(stand_in for stand_in in environment.stand_ins if stand_in.stands_for == product.name)
+    # A recorded substitute comes first, because its image may have the product's name.
+    if recorded and (basis := find_weakest(map(classify, recorded))) is not EvidenceKind.NAMED:
+        return Provenance(basis, recorded)
+    if image := environment.find_image(product.images):
+        return Provenance(EvidenceKind.NAMED, recorded, (f"{product.name}: image {image}",))
+    if scenario_id := next((name for name in product.scenarios if name in passed), None):
+        return Provenance(EvidenceKind.NAMED, recorded, (f"{product.name}: scenario {scenario_id}",))
+    if image := environment.find_image(product.alternatives):
+        return Provenance(
+            EvidenceKind.OTHER, (StandIn(image, product.name, "the cluster runs this image", PRODUCT),)
+        )
+    return Provenance(EvidenceKind.UNIDENTIFIED, recorded, (f"{product.name}: not observed",))

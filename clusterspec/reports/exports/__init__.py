@@ -1,0 +1,1 @@
+"""Renders the files that programs read: JSON, JUnit and SARIF."""

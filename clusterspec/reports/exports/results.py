@@ -1,0 +1,162 @@
+"""Renders ``results.json``, the machine-readable result of a run. Its schema is ``results.schema.json``.
+
+The JSON keys are a stable interface, and the schema describes each of them.
+"""
+
+import json
+from collections.abc import Iterator
+from pathlib import Path
+from typing import Any
+
+from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.core.state.formats import Format
+from clusterspec.reports.evaluation import findings, roadmap, roots
+from clusterspec.reports.evaluation.digest import build_digest
+from clusterspec.reports.evaluation.pins import count_pinned
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult, profiles_for_tags
+from clusterspec.reports.exports import brief
+from clusterspec.reports.record import codec
+from clusterspec.reports.record.model import Run, Scenario, Verdict
+
+SCHEMA_FILE = Path(__file__).with_name("results.schema.json")
+VERSION = 1
+FORMAT = Format("file of results", VERSION)
+
+
+def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) -> str:
+    """Return the text of ``results.json``."""
+    return json.dumps(build_document(run, judged), indent=1, ensure_ascii=False) + "\n"
+
+
+def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
+    """Return the content of ``results.json`` as JSON values."""
+    baseline_run, root_causes = judged.changes.since, roots.group_by_root_cause(run, judged)
+    return {
+        "schema": VERSION,
+        "run_id": run.id,
+        "cluster": run.cluster,
+        "target": run.target,
+        "provider": run.provider,
+        "identity": run.identity,
+        "selection": run.selection,
+        "start": run.started,
+        "duration": codec.to_json(run.seconds),
+        "finished": run.is_complete,
+        "verdict": judged.verdict.value,
+        "red": judged.red,
+        "sentence": judged.sentence,
+        "why_red": list(judged.why_red),
+        "attention": list(judged.attention),
+        "counts": {verdict.value: judged.counts[verdict] for verdict in Verdict},
+        "expected": count_pinned(run),
+        "brief": brief.build_document(build_digest(run, judged)),
+        **({"items": codec.to_json(run.conclusion.items)} if run.conclusion else {}),
+        "phases": [
+            {
+                "build": phase.build,
+                "layer": phase.layer,
+                "unit": phase.unit,
+                "start": phase.started,
+                "seconds": codec.to_json(phase.seconds),
+                "outcome": phase.outcome,
+                "detail": phase.detail,
+            }
+            for phase in run.phases
+        ],
+        "scenarios": [_encode_scenario(result) for result in judged.results],
+        "causes": [
+            {
+                "slug": known_cause.incident.slug,
+                "seen": known_cause.seen,
+                "cause": known_cause.incident.cause,
+                "scenarios": [scenario.id for scenario in known_cause.scenarios],
+            }
+            for known_cause in judged.causes
+        ],
+        "roots": [
+            {
+                "slug": root.incident.slug if root.incident else "",
+                "title": root.title,
+                "reproduce": root.command,
+                "shown": [result.scenario.id for result in root.shown],
+                "consequences": [result.scenario.id for result in root.consequences],
+                "clean_ups": root.clean_ups,
+                "certainty": root.certainty,
+                "cause": codec.to_json(root.cause),
+            }
+            for root in root_causes
+        ],
+        "also_broken": [codec.to_json(cause) for cause in roots.find_unrelated_problems(judged, root_causes)],
+        "roadmap": roadmap.build_document(run, judged),
+        "unsupported": {capability: list(names) for capability, names in judged.unsupported.items()},
+        "stand_ins": [codec.to_json(substitute) for substitute in run.stand_ins],
+        "facts": codec.to_json(run.facts),
+        "versions": dict(run.versions),
+        "settings": dict(run.settings),
+        "objects": dict(run.objects),
+        "faults": list(run.faults),
+        "changes": {
+            "since": baseline_run.id if baseline_run else None,
+            "broke": list(judged.changes.broke),
+            "appeared": list(judged.changes.appeared),
+            "vanished": list(judged.changes.vanished),
+            "recovered": list(judged.changes.recovered),
+            "versions": list(judged.changes.versions),
+            "settings": list(judged.changes.settings),
+            "objects": list(judged.changes.objects),
+            "findings": findings.encode_comparison(judged.changes.findings),
+        },
+    }
+
+
+def iter_wait_times(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
+    """Yield the name, the seconds waited and the timeout (0 if none) of each wait in a scenario.
+
+    A wait with a timeout is named after its step, because the observation's text may contain a name that differs in
+    every run.
+    """
+    for step in scenario.steps:
+        waits_with_timeout = [observation for observation in step.observations if observation.within]
+        if waits_with_timeout:
+            slowest = max(waits_with_timeout, key=lambda observation: observation.waited / observation.within)
+            yield step.text, slowest.waited, slowest.within
+        yield from (
+            (observation.what, observation.waited, 0.0)
+            for observation in step.observations
+            if observation.waited and not observation.within
+        )
+
+
+def _encode_scenario(result: ScenarioResult) -> dict[str, Any]:
+    scenario = result.scenario
+    return {
+        "id": scenario.id,
+        "chapter": scenario.chapter,
+        "feature": scenario.feature,
+        "feature_file": scenario.feature_file,
+        "name": scenario.name,
+        "tags": list(scenario.tags),
+        "profiles": list(profiles_for_tags(scenario.tags)),
+        "verdict": result.verdict.value,
+        "planned_passes": result.planned_passes,
+        "start": scenario.started,
+        "seconds": codec.to_json(scenario.seconds),
+        "reason": result.reason,
+        "expected": result.expected,
+        "observed": result.observed,
+        "vantage": result.vantage,
+        "incidents": list(scenario.incidents),
+        "causes": list(scenario.causes),
+        "diagnosis": [codec.to_json(finding) for finding in scenario.diagnosis],
+        "warnings": [codec.to_json(finding) for finding in scenario.warnings],
+        "accepted": [codec.to_json(finding) for finding in scenario.accepted],
+        "not_judged": [
+            {"count": gap.count, "what": gap.what, "why": gap.why, "names": list(gap.names)}
+            for gap in scenario.not_judged
+        ],
+        "findings": [codec.to_json(finding) for finding in scenario.findings],
+        "measures": [
+            {"what": what, "seconds": codec.to_json(seconds), "within": codec.to_json(within)}
+            for what, seconds, within in iter_wait_times(scenario)
+        ],
+    }

@@ -1,0 +1,1 @@
+"""Writes, stores and loads runs and their history."""

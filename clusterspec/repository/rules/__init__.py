@@ -1,4 +1,0 @@
-"""Rules that check a GitOps repository.
-
-Each module defines one rule in a constant named ``DECISION``. Helper modules start with an underscore.
-"""

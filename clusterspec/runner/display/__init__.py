@@ -1,0 +1,1 @@
+"""Shows the progress and the failures of a run in the terminal."""

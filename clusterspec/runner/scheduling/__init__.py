@@ -1,0 +1,1 @@
+"""Orders scenarios, and distributes them among parallel workers."""

@@ -1,0 +1,1 @@
+"""Chooses the baseline, and carries open problems and untested changes to the next verification."""

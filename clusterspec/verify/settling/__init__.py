@@ -1,0 +1,1 @@
+"""Makes a change, and waits until the cluster has settled."""

@@ -1,4 +1,0 @@
-"""The lab's bootstrap units: one file per unit, one folder per layer.
-
-Each module defines a `provisioning.graph.Unit` as `UNIT`, or several as `UNITS`.
-"""

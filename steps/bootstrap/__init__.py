@@ -1,1 +1,0 @@
-"""Bootstrap from scratch, a second bootstrap, and destroy."""

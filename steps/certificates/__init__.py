@@ -1,1 +1,0 @@
-"""Public certificates: issuance, renewal, and TLS."""

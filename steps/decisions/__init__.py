@@ -1,1 +1,0 @@
-"""Checks that enforce the platform's architecture decisions."""

@@ -1,1 +1,0 @@
-"""Repository checks, which read the files of the user's repository and need no cluster."""

@@ -1,1 +1,0 @@
-"""The domain's name servers, its delegation, and the records that external-dns writes."""

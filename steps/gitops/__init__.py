@@ -1,1 +1,0 @@
-"""Flux: what it applies, what it owns, and what it reports."""

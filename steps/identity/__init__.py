@@ -1,1 +1,0 @@
-"""Logins: the identity provider and its relying parties."""

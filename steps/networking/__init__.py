@@ -1,1 +1,0 @@
-"""Pod networking, Services, load balancers, and access from the internet."""

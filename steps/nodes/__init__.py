@@ -1,1 +1,0 @@
-"""Nodes, the control plane, and recovery from node failures."""

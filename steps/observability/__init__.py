@@ -1,1 +1,0 @@
-"""Metrics, alerts, logs, traces and dashboards."""

@@ -1,9 +1,0 @@
-"""Rules reported by the observability steps themselves. The probes declare their own rules."""
-
-from clusterspec.findings.rule import Rule
-
-USAGE_NOT_REPORTED = Rule(
-    "UsageNotReported",
-    summary="The Metrics API does not report the CPU and memory usage of every node or pod in time.",
-    remediation="Read the log of metrics-server: it names the kubelets that it cannot scrape.",
-)

@@ -1,1 +1,0 @@
-"""Steps for roadmap features that are not built yet."""

@@ -1,1 +1,0 @@
-"""The services that the platform itself is built from."""

@@ -1,1 +1,0 @@
-"""Risks: conditions that cause no failure today but would cause one later."""

@@ -1,1 +1,0 @@
-"""Secret management: Vault, External Secrets, Sealed Secrets and rotation."""

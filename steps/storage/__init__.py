@@ -1,1 +1,0 @@
-"""PersistentVolumes and the data in them."""

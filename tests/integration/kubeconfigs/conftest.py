@@ -1,3 +1,0 @@
-from tests.unit.kubeconfigs.conftest import home, production, staging, system
-
-__all__ = ["home", "production", "staging", "system"]
