@@ -21,7 +21,7 @@ from clusterspec.target.converge import converge
 from clusterspec.target.events import Console, read
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-from clusterspec.target.inventory import Inventory, Strict, load
+from clusterspec.target.inventory import ParsedInventory, StrictInventory, load
 from clusterspec.target.provider import ProviderOptions
 from clusterspec.target.target import Target
 
@@ -77,11 +77,11 @@ def build_temporary_lab() -> Generator[tuple[LabProvider, Target]]:
         provider.destroy()
 
 
-def _time_single_node(inventory: Inventory) -> float:
+def _time_single_node(inventory: ParsedInventory) -> float:
     """Build one etcd, API server and kubelet, and remove them. Return the seconds until the node was Ready."""
     first = inventory.controlplanes[0]
     # The single API server also answers at the VIP.
-    single_node = Strict.of(
+    single_node = StrictInventory.of(
         replace(inventory, nodes=(first,), vips=replace(inventory.vips, api=first.address))
     )
     plan = topology.from_inventory(single_node)

@@ -14,7 +14,7 @@ from clusterspec.probes.observability import deliveries, logs, servers, shipping
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
 from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.probes.workloads.workload_images import image_of
-from clusterspec.target.inventory import Planned, load
+from clusterspec.target.inventory import Inventory, load
 from clusterspec.target.provider import ProviderOptions, provider_for
 from clusterspec.target.resources.namespaces import Namespaces, Scratch
 from clusterspec.target.resources.run import RunIdentity
@@ -28,7 +28,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
     if args.inventory is None:
         raise OSError("--inventory is missing")
     target = provider_for(load(args.inventory), ProviderOptions()).attach()
-    inventory, api = Planned.of(target.inventory), Api(target.kubeconfig, target.vantages["workstation"])
+    inventory, api = Inventory.of(target.inventory), Api(target.kubeconfig, target.vantages["workstation"])
     monitoring = Monitoring(api, inventory, lambda name: paths.PACKAGE / name)
     image = image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
     namespaces = Namespaces(api, RunIdentity(secrets.token_hex(3)), paths.STEPS / "manifests")

@@ -33,8 +33,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import http, pages
 from clusterspec.runner.verdicts import NotRun, Unsupported
-from clusterspec.target.inventory import LeftOut
-from clusterspec.target.inventory import Planned as Inventory
+from clusterspec.target.inventory import Inventory, LeftOut
 
 __all__ = [
     "FIXTURES",

@@ -63,7 +63,7 @@ IMPATIENT = {
     "website_answers": {"within": "15s", "every": "500ms", "hold": "2s"},
     "workload": {"within": "15s", "hold": "2s"},
 }
-"""Shorter patience, for scenarios that are expected to fail."""
+"""Shorter timeouts, for scenarios that are expected to fail."""
 PLUGINS = ("-p", "no:cacheprovider", "-p", "tests.proof.choosing")
 _ANEW, _WARM = multiprocessing.get_context("spawn"), multiprocessing.get_context("forkserver")
 _WARM.set_forkserver_preload(["tests.proof.warm"])
@@ -140,7 +140,7 @@ class Kept:
         """Write the inventories that attach to the lab; each build has another identity."""
         data = tomllib.loads((LABS_DIR / self.lab / "inventory.toml").read_text())
         self.inventory.write_text(tomli_w.dumps(data))
-        self.impatient.write_text(tomli_w.dumps({**data, "patience": {**data["patience"], **IMPATIENT}}))
+        self.impatient.write_text(tomli_w.dumps({**data, "timeouts": {**data["timeouts"], **IMPATIENT}}))
         accepted = baseline.locate_baseline(LABS_DIR / self.lab / "inventory.toml")
         for file in map(baseline.locate_baseline, (self.inventory, self.impatient)):
             file.unlink(missing_ok=True)

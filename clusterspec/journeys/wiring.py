@@ -15,7 +15,7 @@ from clusterspec.core.findings.rule import Check
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts, never_give_up
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 
 if TYPE_CHECKING:
     from clusterspec.check.health.snapshot import Snapshot
@@ -105,7 +105,7 @@ class Target(Protocol):
     """The running cluster."""
 
     name: str
-    inventory: Inventory
+    inventory: ParsedInventory
     kubeconfig: Path
     identity: str
     vantages: Mapping[str, Vantage]

@@ -7,14 +7,14 @@ and address pools. pins.toml lists the available Kubernetes versions.
 from clusterspec.lab.artifacts import pins
 from clusterspec.lab.lab import REPOSITORY
 from clusterspec.lab.variants import composition
-from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory import ParsedInventory, load
 from clusterspec.target.inventory.problem import UserError
 
 REFERENCE_INVENTORY = REPOSITORY.parent / "inventories/lab.toml"
 """The reference inventory, whose values match the manifests."""
 
 
-def check(inventory: Inventory) -> None:
+def check(inventory: ParsedInventory) -> None:
     """Raise a UserError that names the keys in which an inventory contradicts the repository or the pins."""
     actual = _fixed_values(inventory)
     versions = [
@@ -39,7 +39,7 @@ def check(inventory: Inventory) -> None:
         )
 
 
-def _fixed_values(inventory: Inventory) -> dict[str, object]:
+def _fixed_values(inventory: ParsedInventory) -> dict[str, object]:
     return {
         **{f"services.{name}.namespace": service.namespace for name, service in inventory.services.items()},
         **{f"auto_assign of the pool {pool.name}": str(pool.auto_assign).lower() for pool in inventory.pools},

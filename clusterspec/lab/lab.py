@@ -27,7 +27,7 @@ if TYPE_CHECKING:
     from clusterspec.lab.artifacts.build import Artifacts
     from clusterspec.lab.topology import Host, Topology
     from clusterspec.probes.vantage import Completed
-    from clusterspec.target.inventory import Acme, Dns, Ingress, Storage, Strict, Vps
+    from clusterspec.target.inventory import Acme, Dns, Ingress, Storage, StrictInventory, Vps
 
 LABS_DIR = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"
@@ -50,7 +50,7 @@ class Lab:
     """One lab on this machine. Everything that it owns is below `state`, or has `name` in its own name."""
 
     name: str
-    inventory: Strict
+    inventory: StrictInventory
     topology: Topology
     artifacts: Artifacts
     forgiven: Mapping[tuple[str, str], int] = field(default_factory=dict[tuple[str, str], int])

@@ -42,8 +42,8 @@ from clusterspec.target.events import ArtifactWaitTimer, ListenerGroup, PhaseLog
 from clusterspec.target.graph import plan_batches
 from clusterspec.target.inventory import (
     Credential,
-    Inventory,
-    Strict,
+    ParsedInventory,
+    StrictInventory,
     as_existing_cluster,
     with_acme_roots,
     write,
@@ -136,7 +136,7 @@ class LabProvider:
     A lock file in the lab's persistent folder prevents two runs from building or destroying the same lab at once.
     """
 
-    def __init__(self, inventory: Inventory, options: ProviderOptions) -> None:
+    def __init__(self, inventory: ParsedInventory, options: ProviderOptions) -> None:
         tools.use()
         self.options = options
         self._artifacts: artifacts.Artifacts | None = None
@@ -146,7 +146,7 @@ class LabProvider:
         names = {name: network.netns_name(self.name, name) for name in inventory.vantages}
         roots = {name: self.state / "acme" / f"{name}-roots.pem" for name in ("production", "staging")}
         self.inventory = replace(
-            Strict.of(inventory),
+            StrictInventory.of(inventory),
             acme=with_acme_roots(inventory.acme, roots),
             vantages={
                 name: replace(spec, namespace=names[name]) for name, spec in inventory.vantages.items()
@@ -156,7 +156,7 @@ class LabProvider:
         for complete in discovery.collect_from_variants("completed", self.variants):
             self.inventory = complete(self.inventory, self.persistent / WORKSPACE)
 
-    def _credentials(self, inventory: Inventory) -> dict[str, Credential]:
+    def _credentials(self, inventory: ParsedInventory) -> dict[str, Credential]:
         """Return a cluster owner's credentials: the etcd client certificate, the sealing key pair and the Git keys."""
         first_node_root = LABS_DIR / self.name / "hosts" / inventory.controlplanes[0].name / "root"
         etcd = first_node_root / "etc/kubernetes/pki/etcd"
@@ -432,7 +432,7 @@ class LabProvider:
             yield
 
 
-def create_for_run(inventory: Inventory, options: ProviderOptions) -> LabProvider:
+def create_for_run(inventory: ParsedInventory, options: ProviderOptions) -> LabProvider:
     """Return the provider of a test run. Raises UserError for a standalone variant, which can only be built."""
     if variant := variants.find_standalone(inventory.cluster.variants):
         raise UserError(

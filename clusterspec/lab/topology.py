@@ -8,7 +8,7 @@ import ipaddress
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
 
-from clusterspec.target.inventory import Inventory, Strict
+from clusterspec.target.inventory import ParsedInventory, StrictInventory
 
 LAN_MTU = 1500
 TAILNET_MTU = 1280
@@ -138,9 +138,9 @@ ETHERNET_MSS = LAN_MTU - 40
 """The TCP payload of a packet with the standard MTU (minus 20 bytes each for IPv4 and TCP)."""
 
 
-def from_inventory(inventory: Inventory) -> Topology:
+def from_inventory(inventory: ParsedInventory) -> Topology:
     """Derive the lab's hosts and networks from the inventory: nodes, gateway, VPS, internet, parent, workstation."""
-    inventory = Strict.of(inventory)
+    inventory = StrictInventory.of(inventory)
     lan = inventory.cluster.node_network
     gateway = inventory.lab.gateway
     vps_tailnet, vps_public = inventory.lab.vps_tailnet, inventory.lab.vps_public

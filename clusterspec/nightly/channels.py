@@ -187,7 +187,7 @@ class _Reporter:
                 lambda: scenario_metrics.write(folder, cluster, config.schedule, self.state, config.every),
             )
         elif folder:
-            destination = (folder, config.inventory.cluster.name, config.tier)
+            destination = (folder, config.inventory.cluster.name, config.profile)
             yield from try_channel(
                 "metrics",
                 lambda: metrics.write(

@@ -168,11 +168,10 @@ def _run_nightly(config: NightlyConfig) -> CommandResult:
     run_data = {
         run_field.name: getattr(nightly_run, run_field.name)
         for run_field in dataclasses.fields(nightly_run)
-        if run_field.name not in {"tier", "scenarios"}
+        if run_field.name != "scenarios"
     }
     data = {
         **run_data,
-        "profile": nightly_run.tier,
         "outcome": nightly_run.outcome.word,
         "problems": problems,
     }

@@ -14,7 +14,7 @@ from clusterspec.nightly.profiles import PROFILES
 from clusterspec.target.consent import OPTION, require_consent
 from clusterspec.target.credentials import apply_kubeconfig_overrides, load_kube_context, load_secret_value
 from clusterspec.target.existing import WrongCluster
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.provider import Provider
 from clusterspec.target.secret import Secret
@@ -54,7 +54,7 @@ class NightlyConfig:
 
     Attributes:
         file: The file from which the inventory was loaded.
-        tier: The name of the profile that selects the scenarios, such as "conformance".
+        profile: The name of the profile that selects the scenarios, such as "conformance".
         out: The folder of saved runs.
         provider: The object that builds the lab or connects to the existing cluster.
         confirmed: The cluster name that the user passed to `--confirm-target` to allow disruption.
@@ -69,9 +69,9 @@ class NightlyConfig:
 
     """
 
-    inventory: Inventory
+    inventory: ParsedInventory
     file: Path
-    tier: str
+    profile: str
     out: Path
     root: Path
     provider: Provider
@@ -103,7 +103,7 @@ class NightlyConfig:
     @property
     def memory(self) -> Path:
         """The nightly state file for this inventory and profile."""
-        return self.out / "nights" / f"{self.file.stem}-{self.tier}.json"
+        return self.out / "nights" / f"{self.file.stem}-{self.profile}.json"
 
     def read_credential(self, name: str) -> Secret:
         """Read the named secret from ``[credentials]``. Raises ``UserError``."""
@@ -159,7 +159,7 @@ class NightlyConfig:
         except UserError as problem:
             # Do not refuse to start: the run must report that the cluster is unreachable.
             return (problem.says,)
-        if self.tier == "all" or self.plants:
+        if self.profile == "all" or self.plants:
             try:
                 require_consent(target, self.confirmed)
             except UserError as problem:
@@ -170,7 +170,7 @@ class NightlyConfig:
         return ()
 
     def _find_missing_prerequisites(self) -> Iterator[str]:
-        collector = ScenarioCollector(self.inventory, self.file, *PROFILES[self.tier])
+        collector = ScenarioCollector(self.inventory, self.file, *PROFILES[self.profile])
         results = checks.run(self.inventory)
         specification = collector.result()
         for result in results:
@@ -179,7 +179,7 @@ class NightlyConfig:
                 yield f"{result.check.name} {state}: {result.wrong}."
 
 
-def with_fixed_context(inventory: Inventory, context: str | None = None) -> Inventory:
+def with_fixed_context(inventory: ParsedInventory, context: str | None = None) -> ParsedInventory:
     """Return the inventory with an explicit kubeconfig context: `context`, or else the current context.
 
     A later `kubectl config use-context` then cannot affect the run. Raises ``UserError`` if neither the inventory nor

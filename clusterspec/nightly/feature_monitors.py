@@ -14,14 +14,14 @@ from clusterspec.nightly.outcome import NightlyRun, Outcome
 from clusterspec.nightly.statuses import ScenarioStatus
 from clusterspec.reports.evaluation.run_evaluation import is_planned
 from clusterspec.reports.record.model import Verdict
-from clusterspec.target.inventory import Heartbeat, Inventory
+from clusterspec.target.inventory import Heartbeat, ParsedInventory
 
 NOT_TRIED = "not tried: Gatus and Uptime Kuma would record a test message as a real result"
 _MAX_PARALLEL_REQUESTS = 4
 """Requests run in parallel, because each can take a minute if the status page is unreachable."""
 
 
-def select_monitors(inventory: Inventory, schedule: str) -> dict[str, Heartbeat]:
+def select_monitors(inventory: ParsedInventory, schedule: str) -> dict[str, Heartbeat]:
     """Return the monitors that the runs of a schedule report to. The nightly run has the schedule ""."""
     monitors = inventory.nightly.features
     return {name: monitor for name, monitor in monitors.items() if monitor.schedule in {None, schedule}}
@@ -82,7 +82,7 @@ def evaluate_feature(
         return None
     return NightlyRun(
         cluster=selector,
-        tier=nightly_run.tier,
+        profile=nightly_run.profile,
         outcome=outcome,
         started=nightly_run.finished - sum(status.seconds for status in recorded),
         finished=nightly_run.finished,
@@ -92,7 +92,7 @@ def evaluate_feature(
     )
 
 
-def list_scenarios(inventory: Inventory, selector: str, searched: Sequence[Suite]) -> list[Name]:
+def list_scenarios(inventory: ParsedInventory, selector: str, searched: Sequence[Suite]) -> list[Name]:
     """Return the scenarios and example rows that a selector matches, except the planned ones."""
     from clusterspec.journeys.features import loading  # noqa: PLC0415 - it imports pytest-bdd, which is slow
 

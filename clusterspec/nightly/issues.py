@@ -33,7 +33,7 @@ def open_or_close_issue(
     that its profile includes. `news` is a copy of the run whose text begins with the new and resolved problems; it is
     posted as a comment if an issue is already open. Raises ``NotDelivered``.
     """
-    title = _format_title(nightly_run.cluster, nightly_run.tier)
+    title = _format_title(nightly_run.cluster, nightly_run.profile)
     body = _format_code_block(nightly_run.text) if nightly_run.reasons else nightly_run.text
     if nightly_run.outcome is Outcome.RED:
         if news and (numbers := find_open_issues(issues, token, title)):
@@ -41,7 +41,7 @@ def open_or_close_issue(
         else:
             ensure_open_issue(issues, token, title, body)
     if nightly_run.outcome is Outcome.GREEN:
-        profiles = list_covered_profiles(nightly_run.tier)
+        profiles = list_covered_profiles(nightly_run.profile)
         close(issues, token, [_format_title(nightly_run.cluster, profile) for profile in profiles], body)
 
 

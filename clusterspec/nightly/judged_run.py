@@ -103,7 +103,10 @@ def run_specification(
     selection.
     """
     tracker = NewRunTracker.now(config.out)
-    default_selection = (*PROFILES[config.tier], *(f"--scenario={selector}" for selector in config.selectors))
+    default_selection = (
+        *PROFILES[config.profile],
+        *(f"--scenario={selector}" for selector in config.selectors),
+    )
     selection_options = default_selection if selection is None else selection
     worker_count = config.inventory.nightly.workers
     workers = [f"--numprocesses={worker_count}"] if worker_count > 1 else []

@@ -28,7 +28,7 @@ _ABANDONED_SECONDS = 26 * 3600.0
 def write(
     folder: Path,
     cluster: str,
-    tier: str,
+    profile: str,
     memory: NightlyState,
     budgets: Budgets,
     night: NightlyRun | None,
@@ -37,7 +37,7 @@ def write(
 ) -> None:
     """Replace the metrics file of this cluster and profile. Raises OSError.
 
-    `tier` is the profile's name, and `memory` is the saved state that supplies the timestamps. `night` is the
+    `profile` is the profile's name, and `memory` is the saved state that supplies the timestamps. `night` is the
     finished run. While a run is in progress, `night` is None and `due` is the run's deadline as a Unix time.
     `every` is the interval between runs in minutes, if there are several a day.
     """
@@ -48,7 +48,7 @@ def write(
             f"{_PREFIX}_{name}", help_text, (*_COMMON_LABELS, *([label] if label else [])), registry=registry
         )
         for key, value in values:
-            metric.labels(cluster, tier, *([key] if label else [])).set(value)
+            metric.labels(cluster, profile, *([key] if label else [])).set(value)
 
     add_gauge("started_timestamp_seconds", "When the last nightly run began.", [("", memory.started)])
     add_gauge("finished_timestamp_seconds", "When the last nightly run ended.", [("", memory.finished)])
@@ -83,10 +83,10 @@ def write(
         add_gauge(
             "scenarios", "The scenarios of the last nightly run by verdict.", night.counts.items(), "verdict"
         )
-    scenario_metrics.add_metrics(registry, cluster, tier, memory, every)
-    atomic.publish(_get_metrics_file(folder, cluster, tier), generate_latest(registry))
+    scenario_metrics.add_metrics(registry, cluster, profile, memory, every)
+    atomic.publish(_get_metrics_file(folder, cluster, profile), generate_latest(registry))
     if night is not None:
-        _remove_superseded(folder, cluster, tier)
+        _remove_superseded(folder, cluster, profile)
 
 
 def _remove_superseded(folder: Path, cluster: str, profile: str) -> None:

@@ -156,7 +156,7 @@ def _build_nightly_run(
         )
     return NightlyRun(
         cluster=config.inventory.cluster.name,
-        tier=config.tier,
+        profile=config.profile,
         outcome=evaluation.outcome,
         started=timer.started,
         finished=finished,

@@ -33,7 +33,7 @@ class NightlyRun:
     """A finished nightly run. Times are Unix timestamps, and durations are seconds.
 
     Attributes:
-        tier: The name of the profile that selected the scenarios, such as "conformance".
+        profile: The name of the profile that selected the scenarios, such as "conformance".
         reasons: Sentences that say what is wrong, most important first.
         run_id: The id of the saved run, or "" if nothing was saved.
         phases: The duration of each phase, such as "preflight".
@@ -48,7 +48,7 @@ class NightlyRun:
     """
 
     cluster: str
-    tier: str
+    profile: str
     outcome: Outcome
     started: float
     finished: float
@@ -78,12 +78,13 @@ class NightlyRun:
     def text(self) -> str:
         """The notification body: the title, reasons, remarks and statistics, one per line."""
         counts = ", ".join(f"{number} {verdict}" for verdict, number in self.counts.items() if number)
+        duration = text.format_duration(self.finished - self.started)
         lines = [
             self.title,
             *([self.to_pin] if self.to_pin and self.reasons else []),
             *(f"- {reason}" for reason in self.reasons),
             *self.remarks,
-            f"run: {self.run_id or 'none'}; tier: {self.tier}; {text.format_duration(self.finished - self.started)}",
+            f"run: {self.run_id or 'none'}; profile: {self.profile}; {duration}",
             f"scenarios: {counts or 'none'}",
             *([f"injected fault: {self.fault}"] if self.fault else []),
             *([f"not announced: {self.maintenance}"] if self.maintenance else []),

@@ -30,7 +30,7 @@ def write(folder: Path, cluster: str, schedule: str, state: NightlyState, every:
 
 
 def add_metrics(
-    registry: CollectorRegistry, cluster: str, tier: str, state: NightlyState, every: int | None
+    registry: CollectorRegistry, cluster: str, profile: str, state: NightlyState, every: int | None
 ) -> None:
     """Add the series of each scenario, and those of the schedule if runs start every `every` minutes."""
     in_maintenance = state.ended.get(MAINTENANCE) == state.finished
@@ -40,7 +40,7 @@ def add_metrics(
         gauge = Gauge(f"clusterspec_scenario_{name}", help_text, labels, registry=registry)
         for status in state.scenarios:
             values = map(text.sanitize_text, (status.id, status.feature))
-            gauge.labels(cluster, tier, *values).set(get_value(status))
+            gauge.labels(cluster, profile, *values).set(get_value(status))
 
     add_gauge(
         "success",
@@ -59,7 +59,7 @@ def add_metrics(
         lambda status: status.watched and not in_maintenance,
     )
     if every:
-        labels = cluster, tier
+        labels = cluster, profile
         _add_run_gauge(
             registry, INTERVAL, "The interval between the runs of the schedule.", labels, every * 60
         )

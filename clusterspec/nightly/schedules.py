@@ -13,7 +13,7 @@ from clusterspec.core.suites import Suite
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.reports.record import archive
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.nightly import Budgets
 from clusterspec.target.inventory.problem import UserError
 
@@ -71,7 +71,7 @@ def check_name(name: str) -> str:
     return name
 
 
-def restrict_inventory(inventory: Inventory, name: str, every: int | None) -> Inventory:
+def restrict_inventory(inventory: ParsedInventory, name: str, every: int | None) -> ParsedInventory:
     """Return the inventory without the settings that apply only to the full nightly run."""
     settings = inventory.nightly
     return replace(
@@ -94,7 +94,9 @@ def prune_frequent_runs(out: Path) -> None:
     archive.prune_runs(out, evidence=_RETAINED_RUNS, regressions=_RETAINED_RUNS)
 
 
-def list_suites(inventory: Inventory, file: Path, suite: Path | None, root: Path = paths.ROOT) -> list[Suite]:
+def list_suites(
+    inventory: ParsedInventory, file: Path, suite: Path | None, root: Path = paths.ROOT
+) -> list[Suite]:
     """Return the suites whose scenarios a run of the inventory in `file` can select."""
     custom_root = suite or suites.find_inventory_suite(file)
     return [

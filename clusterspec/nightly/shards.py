@@ -104,7 +104,7 @@ def join_shards(config: NightlyConfig, coordinator: Shard, within: float) -> Run
         f"{shard} is missing: it had not ended after {text.format_duration(within)}." for shard in missing
     ]
     errors += [f"{shard}: {reason}" for shard, result in results.items() for reason in result.blind]
-    if config.tier == "all" and not missing:
+    if config.profile == "all" and not missing:
         remaining_seconds = within - (time.monotonic() - started)
         restore_options = config.build_restore_test_options(coordinator.night)
         unsharded = run_specification(
@@ -150,7 +150,7 @@ def _merge_runs(
         interrupted_runs += [folder for folder in runs if folder.name != last_run_id]
     if not selection_by_run:
         return evaluate_unsaved_run([*errors, "No shard saved any results."])
-    profile_selection = " ".join(PROFILES[config.tier])
+    profile_selection = " ".join(PROFILES[config.profile])
     try:
         merged = merging.merge(config.out, selection_by_run, profile_selection, broken_off=interrupted_runs)
     except store.UnreadableRun as problem:
@@ -161,7 +161,7 @@ def _merge_runs(
 
 def _build_selection(config: NightlyConfig, shard: Shard) -> tuple[str, ...]:
     """The options of pytest and pytest-split that select the scenarios of a shard."""
-    markers = " and ".join([*PROFILES[config.tier][1:], f"not ({_UNSHARDED_MARKERS})"])
+    markers = " and ".join([*PROFILES[config.profile][1:], f"not ({_UNSHARDED_MARKERS})"])
     return ("-m", markers, "--splits", str(shard.of), "--group", str(shard.number))
 
 

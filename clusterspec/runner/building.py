@@ -16,7 +16,7 @@ from clusterspec.runner.display import build_listener
 from clusterspec.runner.scheduling.ordering import get_shared_state
 from clusterspec.target import provider as providers
 from clusterspec.target.events import ArtifactWaitTimer, ListenerGroup, NullListener, Outcome, PhaseEvent
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.provider import LeftoverResources, Provider, ProviderOptions
 from clusterspec.target.target import Target
 
@@ -73,7 +73,7 @@ class RecordingProvider:
         return self._inner.capabilities
 
     @property
-    def inventory(self) -> Inventory:
+    def inventory(self) -> ParsedInventory:
         """The inventory, with the values that only a lab's provider knows."""
         return getattr(self._inner, "inventory", None) or options.get_inventory(self._config)
 
@@ -213,7 +213,7 @@ class Hooks:
 
     @pytest.hookspec(firstresult=True)
     def pytest_clusterspec_provider(
-        self, config: pytest.Config, inventory: providers.Inventory, options: ProviderOptions
+        self, config: pytest.Config, inventory: providers.ParsedInventory, options: ProviderOptions
     ) -> Provider | None:
         """Return the provider of the target, or None to use the one that the inventory names."""
 
@@ -224,7 +224,7 @@ def pytest_addhooks(pluginmanager: pytest.PytestPluginManager) -> None:
 
 
 @pytest.hookimpl(trylast=True)
-def pytest_clusterspec_provider(inventory: providers.Inventory, options: ProviderOptions) -> Provider:
+def pytest_clusterspec_provider(inventory: providers.ParsedInventory, options: ProviderOptions) -> Provider:
     """The provider that the inventory names."""
     return providers.provider_for(inventory, options)
 

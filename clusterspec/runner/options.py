@@ -26,7 +26,7 @@ from clusterspec.runner.collection import layout
 from clusterspec.runner.loading import modules
 from clusterspec.target import credentials
 from clusterspec.target.consent import PLAN_OPTION, Consent
-from clusterspec.target.inventory import Inventory, InventoryErrors, load
+from clusterspec.target.inventory import InventoryErrors, ParsedInventory, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.private_ca import trust_ca
 
@@ -86,7 +86,7 @@ _PR_SET_PDEATHSIG = 1
 _LAST_FAILED_PLUGIN = "lfplugin-collwrapper"
 
 SETTINGS = pytest.StashKey[Settings]()
-INVENTORY = pytest.StashKey[Inventory]()
+INVENTORY = pytest.StashKey[ParsedInventory]()
 
 
 def parse_path(text: str) -> Path:
@@ -368,7 +368,7 @@ def get_settings(config: pytest.Config) -> Settings:
     return config.stash[SETTINGS]
 
 
-def get_inventory(config: pytest.Config) -> Inventory:
+def get_inventory(config: pytest.Config) -> ParsedInventory:
     """Return the inventory with ``--target`` applied. Raises ``pytest.UsageError`` with all errors in the file."""
     if INVENTORY not in config.stash and get_settings(config).provider == "throwaway":
         config.stash[INVENTORY] = _load_for_throwaway(config)
@@ -392,7 +392,7 @@ def get_inventory(config: pytest.Config) -> Inventory:
     return config.stash[INVENTORY]
 
 
-def _load_for_throwaway(config: pytest.Config) -> Inventory:
+def _load_for_throwaway(config: pytest.Config) -> ParsedInventory:
     from clusterspec.bootstrap.throwaway import settings
 
     run_settings = get_settings(config)
@@ -407,7 +407,7 @@ def _load_for_throwaway(config: pytest.Config) -> Inventory:
         raise pytest.UsageError(str(error)) from None
 
 
-def _trust_inventory_ca(config: pytest.Config, loaded: Inventory) -> None:
+def _trust_inventory_ca(config: pytest.Config, loaded: ParsedInventory) -> None:
     stack = contextlib.ExitStack()
     config.add_cleanup(stack.close)
     try:
@@ -421,7 +421,7 @@ def may_write(config: pytest.Config) -> bool:
     return get_inventory(config).names_cluster and not config.getoption("implicit_context", default=False)
 
 
-def _apply_kubeconfig_options(config: pytest.Config, loaded: Inventory) -> Inventory:
+def _apply_kubeconfig_options(config: pytest.Config, loaded: ParsedInventory) -> ParsedInventory:
     """The inventory with the kubeconfig and the context of the command line, which must exist."""
     file, context = config.getoption("kubeconfig"), config.getoption("context")
     if not (file or context):

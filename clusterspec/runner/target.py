@@ -253,4 +253,4 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
 
 def get_recovery_timeouts(target: Target) -> Timeouts:
     """The time limit for recovery after a fault, from the inventory or a default."""
-    return target.inventory.patience.get(_RECOVERY_TIMEOUT_NAME, _DEFAULT_RECOVERY_TIMEOUTS)
+    return target.inventory.timeouts.get(_RECOVERY_TIMEOUT_NAME, _DEFAULT_RECOVERY_TIMEOUTS)

@@ -22,7 +22,7 @@ from clusterspec.runner.display.progress import print_progress
 from clusterspec.runner.scheduling.restart_check import PHASE_HERE, RESTART_CHECK
 from clusterspec.runner.verdicts import NotRun
 from clusterspec.target.events import Outcome
-from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory import ParsedInventory, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.inventory.throwaway import Throwaway
 from clusterspec.target.provider import Provider, ProviderOptions
@@ -53,7 +53,7 @@ def is_selected(config: pytest.Config) -> bool:
 
 @pytest.hookimpl
 def pytest_clusterspec_provider(
-    config: pytest.Config, inventory: Inventory, options: ProviderOptions
+    config: pytest.Config, inventory: ParsedInventory, options: ProviderOptions
 ) -> Provider | None:
     """Return the provider of a throwaway run."""
     if not is_selected(config):

@@ -37,7 +37,7 @@ from clusterspec.target.graph import (
     plan_batches,
     unit_sort_key,
 )
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 
 MAX_PARALLEL_UNITS = 16
@@ -60,7 +60,7 @@ class Context(Protocol):
     """The state shared by the units of one build."""
 
     @property
-    def inventory(self) -> Inventory:
+    def inventory(self) -> ParsedInventory:
         """The inventory; its timeouts table says how long each gate may take."""
         ...
 
@@ -164,7 +164,7 @@ def converge[C: Context](
     """
     units = tuple(units)
     plan_batches(units)
-    _check_timeouts(units, context.inventory.patience)
+    _check_timeouts(units, context.inventory.timeouts)
     _Build(units, context, build, listener or NullListener(), clock, lacking=lacking).run(parallel)
 
 
@@ -369,7 +369,7 @@ class _Build:
                     WaitEvent(str(unit.layer), unit.name, expected, observed, elapsed, within)
                 )
 
-        timeouts = self.context.inventory.patience[gate.timeouts]
+        timeouts = self.context.inventory.timeouts[gate.timeouts]
         if timeouts.hold and unit.start is do_nothing:
             # Skip the hold time if the unit changes nothing and its gate is already satisfied.
             with contextlib.suppress(CannotObserve):

@@ -11,14 +11,14 @@ from clusterspec.probes import memory
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import printed
 from clusterspec.target import credentials
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 
 if TYPE_CHECKING:
     from clusterspec.probes.kubernetes import Api
 
 
-def provide_file(inventory: Inventory, api: Api | None, name: str, stack: ExitStack) -> Path:
+def provide_file(inventory: ParsedInventory, api: Api | None, name: str, stack: ExitStack) -> Path:
     """Return the path of a file that contains the inventory's credential `name`.
 
     A credential that comes from an environment variable, a command or a Kubernetes Secret is written to an

@@ -19,7 +19,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import printed
 from clusterspec.target import no_cluster, vantages
-from clusterspec.target.inventory import Credential, Inventory
+from clusterspec.target.inventory import Credential, ParsedInventory
 from clusterspec.target.inventory.nightly import UNNAMED
 from clusterspec.target.inventory.problem import Refusal, UserError
 from clusterspec.target.kubeconfig import VARIABLE, Kubeconfig, find, find_files, register_secrets
@@ -29,7 +29,7 @@ ReadSecret = Callable[[str, str], Mapping[str, str]]
 """Returns the decoded keys of a Kubernetes Secret, by namespace and name."""
 
 
-def load_secret_value(inventory: Inventory, name: str, read_secret: ReadSecret) -> Secret:
+def load_secret_value(inventory: ParsedInventory, name: str, read_secret: ReadSecret) -> Secret:
     """Return the value of the credential `name`. `read_secret` is called only for a Kubernetes Secret.
 
     Raises:
@@ -55,7 +55,7 @@ def read_secret(api: Api, namespace: str, name: str) -> dict[str, str]:
     return {key: b64decode(value).decode() for key, value in get_mapping(manifest, "data").items()}
 
 
-def load_kube_context(inventory: Inventory, *, server: str = "") -> Kubeconfig:
+def load_kube_context(inventory: ParsedInventory, *, server: str = "") -> Kubeconfig:
     """Return the kubeconfig context of the inventory's cluster. For `server`, see `kubeconfig.find`.
 
     Raises:
@@ -78,7 +78,7 @@ def load_kube_context(inventory: Inventory, *, server: str = "") -> Kubeconfig:
     return context
 
 
-def refuse_outside_its_lab(inventory: Inventory) -> None:
+def refuse_outside_its_lab(inventory: ParsedInventory) -> None:
     """Apply the safety checks of `load_kube_context` but ignore its other errors, for commands that need no API."""
     try:
         load_kube_context(inventory)
@@ -88,7 +88,7 @@ def refuse_outside_its_lab(inventory: Inventory) -> None:
         return
 
 
-def kubeconfig(inventory: Inventory) -> Path:
+def kubeconfig(inventory: ParsedInventory) -> Path:
     """Return the path of a kubeconfig for the inventory's cluster, and register its secrets for redaction.
 
     If the inventory names exactly one file and no context, that file is returned. The user can switch its
@@ -106,8 +106,8 @@ def kubeconfig(inventory: Inventory) -> Path:
 
 
 def apply_kubeconfig_overrides(
-    inventory: Inventory, file: Path | str | None = None, context: str | None = None
-) -> Inventory:
+    inventory: ParsedInventory, file: Path | str | None = None, context: str | None = None
+) -> ParsedInventory:
     """Apply the command line's kubeconfig and context overrides to the inventory."""
     cluster = replace(inventory.cluster, context=context or inventory.cluster.context)
     if not file:
@@ -118,7 +118,7 @@ def apply_kubeconfig_overrides(
     return _with_name(replace(inventory, cluster=replace(cluster, kubeconfig=name), credentials=credentials))
 
 
-def _with_name(inventory: Inventory) -> Inventory:
+def _with_name(inventory: ParsedInventory) -> ParsedInventory:
     """Take the cluster name from the kubeconfig if the inventory has none."""
     if inventory.cluster.name == UNNAMED:
         with suppress(UserError):  # reported later, when the cluster is accessed
@@ -127,7 +127,7 @@ def _with_name(inventory: Inventory) -> Inventory:
     return inventory
 
 
-def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
+def _find_kubeconfig_files(inventory: ParsedInventory) -> tuple[Path, ...]:
     name = inventory.cluster.kubeconfig
     if inventory.cluster.provider == "none":
         raise UserError(no_cluster.NO_CLUSTER, no_cluster.ADVICE)
@@ -153,7 +153,7 @@ def _find_kubeconfig_files(inventory: Inventory) -> tuple[Path, ...]:
     return find_files(credential.file, f"credentials.{name}")
 
 
-def _get_credential(inventory: Inventory, name: str) -> Credential:
+def _get_credential(inventory: ParsedInventory, name: str) -> Credential:
     if name in inventory.credentials:
         return inventory.credentials[name]
     known = ", ".join(inventory.credentials) or "none"

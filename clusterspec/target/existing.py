@@ -13,7 +13,7 @@ from clusterspec.probes.kubernetes import Api, identity
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.target import credentials, kubeconfig, vantages
-from clusterspec.target.inventory import Inventory, Strict
+from clusterspec.target.inventory import ParsedInventory, StrictInventory
 from clusterspec.target.inventory.problem import Refusal, UserError
 from clusterspec.target.kubeconfig import Kubeconfig
 from clusterspec.target.power import CommandPower
@@ -28,13 +28,13 @@ class WrongCluster(Refusal):
 class ExistingProvider:
     """Connects to a cluster with the kubeconfig and the vantage points that the inventory declares."""
 
-    def __init__(self, inventory: Inventory, options: ProviderOptions | None = None) -> None:
+    def __init__(self, inventory: ParsedInventory, options: ProviderOptions | None = None) -> None:
         self._described = inventory
         self._verified_identity = options.identity if options else ""
         self._inherited_kubeconfig = options.kubeconfig if options else None
 
     @property
-    def inventory(self) -> Inventory:
+    def inventory(self) -> ParsedInventory:
         """The expected configuration of the cluster."""
         return self._described
 
@@ -57,7 +57,7 @@ class ExistingProvider:
         return Target(
             name=self.inventory.cluster.name,
             provider="existing",
-            inventory=Strict.of(self.inventory),
+            inventory=StrictInventory.of(self.inventory),
             kubeconfig=context.path,
             identity=cluster_id,
             vantages=vantage_points,

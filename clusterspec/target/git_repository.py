@@ -14,7 +14,7 @@ from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.target import credential_files
-from clusterspec.target.inventory import Inventory, LeftOut
+from clusterspec.target.inventory import LeftOut, ParsedInventory
 
 KEY, KNOWN_HOSTS, TOKEN = "git-key", "git-known-hosts", "git-token"
 """The names of the inventory's credentials for the Git server."""
@@ -27,7 +27,7 @@ _COMMIT_ARGUMENTS = (
 )
 
 
-def prepare_remote(inventory: Inventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
+def prepare_remote(inventory: ParsedInventory, api: Api, stack: ExitStack, *, pushes: bool = False) -> Remote:
     """Return the repository's URL and credentials. Temporary credential files exist until `stack` is closed.
 
     If `pushes` is true and the inventory has a push credential, that credential is used. An HTTP repository

@@ -5,7 +5,7 @@ from typing import NoReturn
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target import vantages
-from clusterspec.target.inventory import Inventory, Strict
+from clusterspec.target.inventory import ParsedInventory, StrictInventory
 from clusterspec.target.inventory.parts import Tables
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.target import Target
@@ -20,12 +20,12 @@ class ClusterlessTarget(Target):
     reason: str
 
     @classmethod
-    def of(cls, inventory: Inventory, reason: str = NO_CLUSTER) -> ClusterlessTarget:
+    def of(cls, inventory: ParsedInventory, reason: str = NO_CLUSTER) -> ClusterlessTarget:
         """Return the target for an inventory. No connection is made."""
         target = cls(
             name=inventory.cluster.name,
             provider="none",
-            inventory=Strict.of(inventory),
+            inventory=StrictInventory.of(inventory),
             kubeconfig=Path(),
             # The journal of pending clean-ups is stored under the identity.
             identity=inventory.cluster.identity or f"application-{inventory.cluster.name}",
@@ -52,7 +52,7 @@ class NoClusterProvider:
 
     capabilities = frozenset[str]()
 
-    def __init__(self, inventory: Inventory, _options: object = None) -> None:
+    def __init__(self, inventory: ParsedInventory, _options: object = None) -> None:
         self.inventory = inventory
 
     def check(self) -> NoReturn:

@@ -4,7 +4,7 @@ from dataclasses import dataclass
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
-from clusterspec.target.inventory import Inventory, PowerCommands
+from clusterspec.target.inventory import ParsedInventory, PowerCommands
 from clusterspec.target.inventory.problem import UserError
 
 _TIMEOUT_SECONDS = 60.0
@@ -22,7 +22,7 @@ class CommandPower:
     nodes: tuple[str, ...]
 
     @classmethod
-    def of(cls, inventory: Inventory) -> CommandPower | None:
+    def of(cls, inventory: ParsedInventory) -> CommandPower | None:
         """Return the power switch of an inventory's nodes, or None if it has no commands."""
         names = tuple(node.name for node in inventory.nodes)
         return cls(inventory.power, names) if inventory.power is not None else None

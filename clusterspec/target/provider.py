@@ -11,7 +11,7 @@ from typing import Protocol
 
 from clusterspec.target.consent import Consent
 from clusterspec.target.events import Listener, NullListener
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.target import Target
 
 
@@ -88,7 +88,7 @@ _PROVIDERS: Mapping[str, str] = {
 }
 
 
-def provider_for(inventory: Inventory, options: ProviderOptions) -> Provider:
+def provider_for(inventory: ParsedInventory, options: ProviderOptions) -> Provider:
     """Return the provider that the inventory names; nothing is checked yet. Raises UserError."""
     provider_name = "terraform" if options.rebuild else inventory.cluster.provider
     module, _, name = _PROVIDERS[provider_name].partition(":")

@@ -13,12 +13,14 @@ from clusterspec.probes.tailnet.headscale import Headscale
 from clusterspec.probes.tailnet.rules import Plan
 from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Inventory, Planned
+from clusterspec.target.inventory import Inventory, ParsedInventory
 from clusterspec.target.inventory.tailnet import HEADSCALE_API_CREDENTIAL, HEADSCALE_CA_CREDENTIAL
 from clusterspec.target.secret import Secret
 
 
-def create_tailnet_probe(inventory: Inventory, vps: Vantage, credential: Callable[[str], Path]) -> Survey:
+def create_tailnet_probe(
+    inventory: ParsedInventory, vps: Vantage, credential: Callable[[str], Path]
+) -> Survey:
     """Return the expected tailnet layout, with clients that query Headscale and Tailscale from the VPS.
 
     `credential` returns the file path of a credential, given its name in the inventory.
@@ -27,7 +29,7 @@ def create_tailnet_probe(inventory: Inventory, vps: Vantage, credential: Callabl
         LeftOut: The inventory omits a section or value that is needed.
 
     """
-    planned = Planned.of(inventory)
+    planned = Inventory.of(inventory)
     tailnet = planned.tailnet
     plan = Plan(
         route=str(planned.routes.advertised),
@@ -50,7 +52,7 @@ def create_tailnet_probe(inventory: Inventory, vps: Vantage, credential: Callabl
     )
 
 
-def list_vip_endpoints(inventory: Inventory) -> tuple[TcpEndpoint, ...]:
+def list_vip_endpoints(inventory: ParsedInventory) -> tuple[TcpEndpoint, ...]:
     """Return the (address, port) pairs of the Kubernetes API, ingress and DNS VIPs. Raises LeftOut without VIPs."""
-    planned = Planned.of(inventory).vips
+    planned = Inventory.of(inventory).vips
     return ((str(planned.api), API_PORT), (str(planned.ingress), 443), (str(planned.dns), 53))

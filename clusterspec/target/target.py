@@ -6,7 +6,7 @@ from pathlib import Path
 from typing import Protocol
 
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 
 
 class PowerControl(Protocol):
@@ -72,7 +72,7 @@ class Target:
 
     name: str
     provider: str
-    inventory: Strict
+    inventory: StrictInventory
     kubeconfig: Path
     identity: str
     vantages: Mapping[str, Vantage]

@@ -21,7 +21,7 @@ from clusterspec.probes.vantage import (
     NamespaceVantage,
     Vantage,
 )
-from clusterspec.target.inventory import Inventory, Probe, VantageName, VantageSpec
+from clusterspec.target.inventory import ParsedInventory, Probe, VantageName, VantageSpec
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.target import Target
 
@@ -40,7 +40,7 @@ _INTERNET: VantageName = "internet"
 _HTTPS_PORT = 443
 
 
-def open_all(inventory: Inventory) -> dict[str, Vantage]:
+def open_all(inventory: ParsedInventory) -> dict[str, Vantage]:
     """Return every vantage point of the inventory by its name. No connection is made yet."""
     return {name: open_vantage(name, spec) for name, spec in inventory.vantages.items()}
 
@@ -50,7 +50,7 @@ def open_vantage(name: VantageName, spec: VantageSpec) -> Vantage:
     return _create_vantage(spec, DISPLAY_NAMES[name])
 
 
-def open_with_internet_fallback(inventory: Inventory) -> dict[str, Vantage]:
+def open_with_internet_fallback(inventory: ParsedInventory) -> dict[str, Vantage]:
     """Return all vantage points, with a fallback if `[vantages.internet]` is missing.
 
     The fallback is the workstation, or the VPS if the workstation's DNS would bypass the VPS. The fallback's name

@@ -30,7 +30,7 @@ from clusterspec.probes.leftovers import Leftovers
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("bootstrap/destroy.feature")
 
@@ -79,7 +79,7 @@ def operator_creates_config_map(
     nonce: str,
     layer_00_before: Layer00,
     record: Recorder,
-    inventory: Planned,
+    inventory: Inventory,
 ) -> OldCluster:
     process = workstation.run(_build_create_command(target, f"note-{nonce}"))
     with blaming(TEST_OBJECT_NOT_CREATED, Ref("ConfigMap", NAMESPACE, f"note-{nonce}")):
@@ -92,14 +92,14 @@ def operator_creates_config_map(
     )
 
 
-def _read_unsealed_secrets(api: Api, inventory: Planned) -> Mapping[str, SecretDigests | None]:
+def _read_unsealed_secrets(api: Api, inventory: Inventory) -> Mapping[str, SecretDigests | None]:
     uses_sealed_secrets = _must_have_sealed_secrets(inventory) or any(
         served.kind == "SealedSecret" for served in discover_listable_kinds(api)[0]
     )
     return sealed.read_unsealed(api) if uses_sealed_secrets else {}
 
 
-def _must_have_sealed_secrets(inventory: Planned) -> bool:
+def _must_have_sealed_secrets(inventory: Inventory) -> bool:
     """Return whether the cluster is expected to use Sealed Secrets.
 
     The lab's inventory lists all services. A user's inventory may omit this service, so
@@ -158,7 +158,7 @@ def _list_config_maps(api: Api) -> list[str]:
 
 
 @then("every SealedSecret of the old cluster is decrypted to the same values")
-def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait, inventory: Planned) -> None:
+def sealed_secrets_open(rebuilt: Api, before: OldCluster, eventually: Wait, inventory: Inventory) -> None:
     with blaming(NONE_EXISTS, Ref("SealedSecret", "", "")):
         assert before.opened or not _must_have_sealed_secrets(inventory), (
             "the old cluster had no SealedSecret"

@@ -19,7 +19,7 @@ from clusterspec.journeys.wiring import Bootstrap, Phase
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.workloads import restarts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("bootstrap/order.feature")
 
@@ -45,7 +45,7 @@ def started_in_order(bootstrap: Bootstrap, record: Recorder, units: str) -> None
 
 @then(parsers.parse("the unit of every application with single sign-on started after {earlier}"))
 def applications_started_after(
-    bootstrap: Bootstrap, inventory: Planned, record: Recorder, earlier: str
+    bootstrap: Bootstrap, inventory: Inventory, record: Recorder, earlier: str
 ) -> None:
     units = record(
         "the units of applications", [unit for unit, needs in bootstrap.needs.items() if earlier in needs]
@@ -92,7 +92,9 @@ def _measure_gap(earlier: Phase | None, later: Phase | None) -> float:
 
 
 @then("no pod of Vault, the identity provider or an application lacked a Secret or ConfigMap")
-def nothing_was_missing(api: Api, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder) -> None:
+def nothing_was_missing(
+    api: Api, inventory: Inventory, namespaces_of: NamespacesOf, record: Recorder
+) -> None:
     namespaces = _require_pods(
         api, set(namespaces_of("identity", "vault", *inventory.relying_parties).values())
     )

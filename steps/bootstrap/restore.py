@@ -23,7 +23,7 @@ from clusterspec.probes.cluster import backups
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn
 from clusterspec.probes.oidc.walk import LoginSession, host_of
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("bootstrap/restore.feature")
 
@@ -38,7 +38,7 @@ def commit_was_backed_up(gitea_data: GiteaData, record: Recorder) -> Pushed:
 
 @given("neither the new identity provider nor the new Gitea knows the user")
 def user_is_unknown(
-    identity_data: IdentityData, gitea_data: GiteaData, pushed: Pushed, inventory: Planned, record: Recorder
+    identity_data: IdentityData, gitea_data: GiteaData, pushed: Pushed, inventory: Inventory, record: Recorder
 ) -> None:
     with blaming(DATA_NOT_REBUILT, _get_identity_provider_ref(inventory)):
         subject = record("the user's subject before the restore", identity_data.subject(pushed.username))
@@ -52,7 +52,7 @@ def user_is_unknown(
         )
 
 
-def _get_identity_provider_ref(inventory: Planned) -> Ref:
+def _get_identity_provider_ref(inventory: Inventory) -> Ref:
     return Ref("Host", "", host_of(inventory.identity.issuer))
 
 
@@ -81,7 +81,11 @@ def bootstrap_sets_secrets(provider: Provider) -> None:
 
 @then("the identity provider has the user with the same OIDC subject, and Gitea has the user's account")
 def user_is_back(
-    identity_data: IdentityData, gitea_data: GiteaData, inventory: Planned, eventually: Wait, record: Recorder
+    identity_data: IdentityData,
+    gitea_data: GiteaData,
+    inventory: Inventory,
+    eventually: Wait,
+    record: Recorder,
 ) -> None:
     person, original_subject = identity_data.backed_up()
     with blaming(DATA_NOT_REBUILT, _get_identity_provider_ref(inventory)):

@@ -24,7 +24,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.waiting import SYSTEM_CLOCK
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("bootstrap/second_run.feature")
 
@@ -51,7 +51,7 @@ class Platform:
 @given("the state of the platform", target_fixture="before")
 def state_of_the_platform(
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     services_on: ListNodeServices,
     layer_00_before: Layer00,
     being_removed: ListTerminating,
@@ -69,7 +69,7 @@ def state_of_the_platform(
 
 
 def _snapshot_platform(
-    api: Api, inventory: Planned, services_on: ListNodeServices, pair: Pair | None
+    api: Api, inventory: Inventory, services_on: ListNodeServices, pair: Pair | None
 ) -> Platform:
     start_time = SYSTEM_CLOCK.now()
     services = {node.name: services_on(node.name) for node in inventory.nodes}

@@ -42,7 +42,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.workloads import restarts
 from clusterspec.probes.workloads.control_plane import is_control_plane
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.throwaway import Throwaway
 from clusterspec.target.inventory.timeouts import DEFAULT_TIMEOUTS
 from clusterspec.target.inventory.views import to_plain_inventory
@@ -99,7 +99,7 @@ def every_unit_was_ready(bootstrap: Bootstrap, record: Recorder) -> None:
 
 
 @then("every node is Ready")
-def check_nodes(api: Api, inventory: Planned, eventually: Wait) -> None:
+def check_nodes(api: Api, inventory: Inventory, eventually: Wait) -> None:
     if to_plain_inventory(inventory).nodes:
         every_node_is_ready(eventually, api, inventory)
         return
@@ -114,7 +114,7 @@ def check_nodes(api: Api, inventory: Planned, eventually: Wait) -> None:
 
 @then("everything that the bootstrap deploys is Ready")
 def check_deployed_objects(
-    target: Target, bootstrap: Bootstrap, api: Api, inventory: Planned, eventually: Wait
+    target: Target, bootstrap: Bootstrap, api: Api, inventory: Inventory, eventually: Wait
 ) -> None:
     if _get_throwaway_verdict(target):
         # Its bootstrap has waited for more than this step would, and the last scenario checks that it lasts.
@@ -124,7 +124,7 @@ def check_deployed_objects(
         wait_for_deployed_objects(api, inventory, eventually)
 
 
-def wait_for_deployed_objects(api: Api, inventory: Planned, eventually: Wait) -> None:
+def wait_for_deployed_objects(api: Api, inventory: Inventory, eventually: Wait) -> None:
     if to_plain_inventory(inventory).gitops:
         flux_has_finished(api, inventory, eventually)
         return
@@ -138,7 +138,7 @@ def wait_for_deployed_objects(api: Api, inventory: Planned, eventually: Wait) ->
 
 
 @then("all that Flux applies is Ready")
-def flux_has_finished(api: Api, inventory: Planned, eventually: Wait) -> None:
+def flux_has_finished(api: Api, inventory: Inventory, eventually: Wait) -> None:
     gitops = inventory.gitops
     with blaming(FLUX_NOT_SETTLED, Ref("Kustomization", gitops.namespace, gitops.kustomization)):
         eventually(
@@ -180,7 +180,7 @@ def _wait_for_login_page(party: SsoApplication, eventually: Wait) -> SsoApplicat
 
 
 @then("no system service on a node has restarted or is unhealthy")
-def no_service_died(inventory: Planned, services_on: ListNodeServices, record: Recorder) -> None:
+def no_service_died(inventory: Inventory, services_on: ListNodeServices, record: Recorder) -> None:
     services = record("the nodes' services", {node.name: services_on(node.name) for node in inventory.nodes})
     unhealthy_services = {
         name: [service for service in node_services if service.restarts or not service.well]
@@ -236,12 +236,12 @@ def _list_crash_loops(api: Api) -> Iterator[tuple[str, str]]:
 
 
 @pytest.fixture
-def minutes(inventory: Planned) -> float:
+def minutes(inventory: Inventory) -> float:
     """The bootstrap time limit, in minutes."""
     return inventory.timeouts["bootstrap"].within / 60
 
 
-def _has_explicit_limit(inventory: Planned, minutes: float) -> bool:
+def _has_explicit_limit(inventory: Inventory, minutes: float) -> bool:
     """Return whether the user set a bootstrap time limit.
 
     The `is not` comparison also detects an explicit limit that has the same value as the default.
@@ -252,7 +252,7 @@ def _has_explicit_limit(inventory: Planned, minutes: float) -> bool:
 
 @then("the bootstrap ended in time")
 def check_bootstrap_duration(
-    bootstrap: Bootstrap, inventory: Planned, record: Recorder, minutes: float
+    bootstrap: Bootstrap, inventory: Inventory, record: Recorder, minutes: float
 ) -> None:
     if _has_explicit_limit(inventory, minutes):
         bootstrap_in_time(bootstrap, record, minutes)

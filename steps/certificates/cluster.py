@@ -21,7 +21,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import expiry
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("certificates/cluster.feature")
 
@@ -30,7 +30,7 @@ CertificatesOf = Callable[[str], "tuple[Validity | NetworkFailure, ...]"]
 
 @pytest.fixture
 def certificates_of(
-    api: Api, workstation: Vantage, inventory: Planned, unsupported: StopAsUnsupported
+    api: Api, workstation: Vantage, inventory: Inventory, unsupported: StopAsUnsupported
 ) -> CertificatesOf:
     """Return a function that reads a component's certificate expiry dates: ``certificates_of("etcd")``."""
     control_planes = {node.name: str(node.address) for node in inventory.controlplanes}
@@ -50,7 +50,7 @@ def certificates_of(
 
 @then(parsers.parse("the certificates of {owner} are valid for the number of days in the inventory"))
 def certificates_are_valid(
-    certificates_of: CertificatesOf, inventory: Planned, record: Recorder, some: RequireSome, owner: str
+    certificates_of: CertificatesOf, inventory: Inventory, record: Recorder, some: RequireSome, owner: str
 ) -> None:
     validities = some(
         f"certificate of {owner}", record(f"the certificates of {owner}", certificates_of(owner))

@@ -42,7 +42,7 @@ from clusterspec.probes.pki.cert_manager import CertificateResource, Issuer
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Acme, AcmeEnvironment, Planned
+from clusterspec.target.inventory import Acme, AcmeEnvironment, Inventory
 
 scenarios("certificates/issuance.feature")
 
@@ -55,7 +55,7 @@ HandshakesWith = Callable[[AcmeEnvironment], HandshakesByHost]
 @pytest.fixture
 def handshakes_with(
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     websites: Websites,
     acme: Acme,
     unsupported: StopAsUnsupported,
@@ -135,7 +135,7 @@ def _is_valid(handshake: object, host: str, valid_until: datetime) -> bool:
 
 @then("the trust bundle of every namespace has a staging root exactly when staging is chosen")
 def bundles_fit_environment(
-    api: Api, inventory: Planned, acme: Acme, unsupported: StopAsUnsupported, record: Recorder
+    api: Api, inventory: Inventory, acme: Acme, unsupported: StopAsUnsupported, record: Recorder
 ) -> None:
     internal_ca, staging = inventory.internal_ca, _read_staging_roots(acme, unsupported)
     bundles = record(
@@ -213,7 +213,7 @@ def _find_unissued(
 @then("on the reference platform, every website with TLS has a Certificate from the issuer in the inventory")
 def websites_have_certificates(
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     resources: tuple[CertificateResource, ...],
     record: Recorder,
     some: RequireSome,
@@ -245,7 +245,7 @@ def issuer_uses_environment(api: Api, acme: Acme, record: Recorder) -> None:
 
 
 @then("every ACME issuer has only DNS-01 solvers, one of them for the domain")
-def only_dns01_solvers(api: Api, inventory: Planned, record: Recorder) -> None:
+def only_dns01_solvers(api: Api, inventory: Inventory, record: Recorder) -> None:
     issuers = record(
         "the ACME issuers", [issuer for issuer in cert_manager.list_issuers(api) if issuer.directory]
     )
@@ -321,7 +321,7 @@ def website_below(make_website: MakeWebsites, wildcard: str) -> ScratchWebsite:
 def wildcard_is_served(
     eventually: Wait,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     website: ScratchWebsite,
     wildcard: str,
     acme: Acme,

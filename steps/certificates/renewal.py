@@ -31,7 +31,7 @@ from clusterspec.probes.pki.certificates import Certificate
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("certificates/renewal.feature")
 
@@ -126,7 +126,7 @@ def website_with_short_certificate(
 def first_is_served(
     eventually: Wait,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     website: ScratchWebsite,
     acme: Acme,
     within_issuance: Timeouts,
@@ -144,7 +144,7 @@ def first_is_served(
 
 
 def _try_handshake(
-    workstation: Vantage, inventory: Planned, website: ScratchWebsite, acme: Acme
+    workstation: Vantage, inventory: Inventory, website: ScratchWebsite, acme: Acme
 ) -> Handshake | NetworkFailure:
     return tls.handshake(workstation, str(inventory.vips.ingress), PORT, website.host, acme.chosen.roots)
 
@@ -187,7 +187,7 @@ def _wait_for_renewal(eventually: Wait, api: Api, website: ScratchWebsite, first
 def renewed_is_served(
     eventually: Wait,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     website: ScratchWebsite,
     acme: Acme,
     first: Handshake,

@@ -23,7 +23,7 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.pki import accounts, tls
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Acme, AcmeEnvironment, Planned
+from clusterspec.target.inventory import Acme, AcmeEnvironment, Inventory
 
 scenarios("certificates/switch.feature")
 
@@ -98,7 +98,7 @@ def website_has_other_chain(
     scratch: Scratch,
     make_website: MakeWebsites,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     eventually: Wait,
     within_issuance: Timeouts,
 ) -> None:

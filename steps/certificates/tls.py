@@ -22,7 +22,7 @@ from clusterspec.probes.pki import testssl
 from clusterspec.probes.pki.testssl import Report
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("certificates/tls.feature")
 
@@ -44,7 +44,7 @@ class Scan:
 @when("testssl.sh scans the website whose certificate expires first", target_fixture="scan")
 def scan_with_testssl(
     internet: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     websites: Websites,
     acme: Acme,
     record: Recorder,
@@ -60,7 +60,7 @@ def scan_with_testssl(
 
 
 def _find_first_to_expire(
-    internet: Vantage, inventory: Planned, websites: Websites, roots: Path | None
+    internet: Vantage, inventory: Inventory, websites: Websites, roots: Path | None
 ) -> tuple[str, Handshake | NetworkFailure]:
     """Return the website whose certificate expires first, and its handshake; one without a certificate comes last."""
     handshakes = collect_handshakes(internet, inventory.address_of("vps"), websites.hosts, roots)

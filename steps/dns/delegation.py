@@ -26,26 +26,26 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.zonemaster import Message
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("dns/delegation.feature")
 
 
 @pytest.fixture
-def parent(inventory: Planned, unsupported: StopAsUnsupported) -> str:
+def parent(inventory: Inventory, unsupported: StopAsUnsupported) -> str:
     """The address of a name server of the parent zone."""
     return str(inventory.dns.parent_server or unsupported("the inventory has no dns.parent_server"))
 
 
 @pytest.fixture
-def website(inventory: Planned) -> str:
+def website(inventory: Inventory) -> str:
     """The test website's host."""
     return inventory.services["test-app"].host or inventory.cluster.domain
 
 
 @then("the parent's referral has exactly the name servers in the inventory, with the VPS' address as glue")
 def parent_delegates(
-    internet: Vantage, parent: str, website: str, inventory: Planned, names: NameServers, record: Recorder
+    internet: Vantage, parent: str, website: str, inventory: Inventory, names: NameServers, record: Recorder
 ) -> None:
     answer = record("the referral", dns.query(internet, parent, website, "A", recurse=False), internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
@@ -61,7 +61,7 @@ def parent_delegates(
 
 
 def _parse_delegation(
-    referral: Answer, domain: str, inventory: Planned
+    referral: Answer, domain: str, inventory: Inventory
 ) -> tuple[tuple[str, ...], Mapping[str, tuple[str, ...]]]:
     """Return the name servers in a referral, and the glue records of each name server in the inventory."""
     return referral.referred_to(domain), {name: referral.glue(name) for name in inventory.dns.nameservers}
@@ -69,7 +69,7 @@ def _parse_delegation(
 
 @then("the NS records at the parent, the primary and the VPS list exactly the name servers in the inventory")
 def ns_records_agree(
-    names: NameServers, internet: Vantage, parent: str, inventory: Planned, record: Recorder
+    names: NameServers, internet: Vantage, parent: str, inventory: Inventory, record: Recorder
 ) -> None:
     at_parent = dns.query(internet, parent, names.domain, "NS", recurse=False)
     answers = (at_parent, names.at_primary(names.domain, "NS"), names.at_vps(names.domain, "NS"))
@@ -95,7 +95,7 @@ def _extract_name_servers(answer: Answer | NetworkFailure, names: NameServers) -
 
 
 @then("the primary and the VPS have the VPS' address for every name server in the inventory")
-def name_servers_have_addresses(names: NameServers, inventory: Planned, record: Recorder) -> None:
+def name_servers_have_addresses(names: NameServers, inventory: Inventory, record: Recorder) -> None:
     at_primary = record("addresses at the primary", _query_addresses(names.at_primary, inventory))
     at_vps = record("addresses at the VPS", _query_addresses(names.at_vps, inventory), names.internet)
     with blaming(DELEGATION_DIFFERS, names.zone):
@@ -106,7 +106,7 @@ def name_servers_have_addresses(names: NameServers, inventory: Planned, record: 
 
 
 def _query_addresses(
-    query: Callable[[str, str], Answer | NetworkFailure], inventory: Planned
+    query: Callable[[str, str], Answer | NetworkFailure], inventory: Inventory
 ) -> Mapping[str, tuple[str, ...] | str]:
     """Return the addresses of each name server in the inventory, or the response as text if it has none."""
     answers = {name: query(name, "A") for name in inventory.dns.nameservers}
@@ -121,7 +121,7 @@ def name_servers_are_authoritative(
     internet: Vantage,
     speaking: RequireDnsProtocol,
     parent: str,
-    inventory: Planned,
+    inventory: Inventory,
     names: NameServers,
     record: Recorder,
     protocol: str,
@@ -165,7 +165,7 @@ def _is_authoritative(answer: Answer | NetworkFailure) -> bool:
 
 
 @then("the SOA has a name server from the inventory, and a mailbox in the parent's domain")
-def soa_is_valid(names: NameServers, inventory: Planned, record: Recorder) -> None:
+def soa_is_valid(names: NameServers, inventory: Inventory, record: Recorder) -> None:
     soa = record("the SOA", names.soa(names.at_primary))
     with blaming(SOA_DIFFERS, names.zone):
         assert soa.mname.rstrip(".").lower() in inventory.dns.nameservers, (
@@ -180,7 +180,7 @@ def soa_is_valid(names: NameServers, inventory: Planned, record: Recorder) -> No
 def ns_answer_fits(
     internet: Vantage,
     speaking: RequireDnsProtocol,
-    inventory: Planned,
+    inventory: Inventory,
     names: NameServers,
     record: Recorder,
     size: int,
@@ -218,7 +218,7 @@ def no_private_address(zone_records: ZoneRecords, record: Recorder) -> None:
 
 @then("a public resolver returns the VPS' address for the test website")
 def public_resolver_finds_website(
-    internet: Vantage, inventory: Planned, website: str, names: NameServers, record: Recorder
+    internet: Vantage, inventory: Inventory, website: str, names: NameServers, record: Recorder
 ) -> None:
     resolver = inventory.resolver
     answer = record(f"{website} at a resolver", dns.query(internet, resolver, website, "A"), internet)

@@ -32,7 +32,7 @@ from clusterspec.probes.nameservers import published, zone
 from clusterspec.probes.nameservers.published import Host, OwnershipRecord
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("dns/external_dns.feature")
 
@@ -162,7 +162,7 @@ def second_keeps_record(names: NameServers, pair: IngressPair, record: Recorder)
 
 @then("the primary has an A record and an ownership TXT record for every Ingress host")
 def every_host_has_records(
-    eventually: Wait, api: Api, zone_records: ZoneRecords, names: NameServers, inventory: Planned
+    eventually: Wait, api: Api, zone_records: ZoneRecords, names: NameServers, inventory: Inventory
 ) -> None:
     require_any(
         "Ingress with a host of the domain",
@@ -219,7 +219,7 @@ def vps_serves_every_host(eventually: Wait, api: Api, names: NameServers, within
     "every ownership TXT record has the owner ID from the inventory and belongs to an existing Ingress host"
 )
 def no_orphans(
-    eventually: Wait, api: Api, zone_records: ZoneRecords, names: NameServers, inventory: Planned
+    eventually: Wait, api: Api, zone_records: ZoneRecords, names: NameServers, inventory: Inventory
 ) -> None:
     with blaming(RECORD_NOT_WRITTEN, names.zone):
         assert published.ownership_records(zone_records()), "the zone has no ownership TXT record"
@@ -252,7 +252,7 @@ def _find_orphans(records: tuple[OwnershipRecord, ...], hosts: tuple[Host, ...],
     target_fixture="contested",
 )
 def contested_name(
-    publish_ingress: PublishIngress, inventory: Planned, zone_records: ZoneRecords
+    publish_ingress: PublishIngress, inventory: Inventory, zone_records: ZoneRecords
 ) -> ConflictingIngress:
     name_server = inventory.dns.nameservers[0]
     before = require_any(f"record of {name_server}", _select_host_records(zone_records(), name_server))

@@ -25,7 +25,7 @@ from clusterspec.probes.nameservers.notify import Capture
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("dns/notify_is_off.feature")
 
@@ -115,7 +115,7 @@ def _require_capture_running(capture: Capture, vps: Vantage) -> None:
 
 
 @given("the VPS' DNS counters", target_fixture="before")
-def counters_before(vps: Vantage, inventory: Planned, unsupported: StopAsUnsupported) -> Mapping[str, int]:
+def counters_before(vps: Vantage, inventory: Inventory, unsupported: StopAsUnsupported) -> Mapping[str, int]:
     port = inventory.vps.metrics_port or unsupported("the inventory has no vps.metrics_port")
     return powerdns.read_counters(vps, port)
 
@@ -130,7 +130,9 @@ def new_ingress_at_vps(
 
 
 @then("the VPS has counted queries but no NOTIFY")
-def no_notify_counted(vps: Vantage, inventory: Planned, before: Mapping[str, int], record: Recorder) -> None:
+def no_notify_counted(
+    vps: Vantage, inventory: Inventory, before: Mapping[str, int], record: Recorder
+) -> None:
     counters = powerdns.read_counters(vps, inventory.vps.metrics_port or 0)
     increase = {name: counters.get(name, 0) - before.get(name, 0) for name in (UDP, TCP, NOTIFICATIONS)}
     with blaming(NOTIFY_NOT_OFF, Ref("Zone", "", inventory.cluster.domain)):

@@ -30,7 +30,7 @@ from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.powerdns import Pod
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("dns/powerdns.feature")
 
@@ -83,7 +83,7 @@ def unknown_name_is_nxdomain(names: NameServers, record: Recorder) -> None:
 
 
 @then("it answers REFUSED for the parent zone")
-def other_zone_is_refused(names: NameServers, inventory: Planned, record: Recorder) -> None:
+def other_zone_is_refused(names: NameServers, inventory: Inventory, record: Recorder) -> None:
     answer = record("the parent zone", names.at_primary(inventory.dns.parent, "SOA"))
     with blaming(ZONE_NOT_SERVED, subjects.host_ref(names.primary)):
         assert isinstance(answer, Answer), f"the query to the DNS VIP failed: {answer}"
@@ -94,7 +94,7 @@ def other_zone_is_refused(names: NameServers, inventory: Planned, record: Record
 
 @then("a pod on the second worker resolves the test website as the primary does")
 def pod_resolves_website(
-    api: Api, inventory: Planned, names: NameServers, pod_on: GetNodeVantage, record: Recorder
+    api: Api, inventory: Inventory, names: NameServers, pod_on: GetNodeVantage, record: Recorder
 ) -> None:
     pod, website = pod_on(inventory.workers[1].name), inventory.host_of("test-app")
     answer = record("its addresses", dns.query(pod, _get_cluster_dns_ip(api, inventory), website, "A"), pod)
@@ -106,7 +106,7 @@ def pod_resolves_website(
 
 
 @given("a copy of the cluster DNS that reaches no public resolver", target_fixture="copy")
-def isolated_cluster_dns(api: Api, scratch: Scratch, eventually: Wait, inventory: Planned) -> str:
+def isolated_cluster_dns(api: Api, scratch: Scratch, eventually: Wait, inventory: Inventory) -> str:
     """Start the isolated DNS server and return its IP address."""
     dns_config = corefile.cluster_dns(api, inventory.services["coredns"].namespace)
     scratch.apply("cluster_dns.yaml", name=CLUSTER_DNS, found=dns_config)
@@ -127,7 +127,7 @@ def _wait_for_pod_ip(eventually: Wait, api: Api, scratch: Scratch) -> str:
 @then("the copy resolves the test website, and only the DNS VIP has answered its queries")
 def copy_queries_primary(
     eventually: Wait,
-    inventory: Planned,
+    inventory: Inventory,
     names: NameServers,
     pod_on: GetNodeVantage,
     record: Recorder,
@@ -166,7 +166,7 @@ def _await_answer(eventually: Wait, pod: Vantage, server: str, website: str, nam
         )
 
 
-def _get_cluster_dns_ip(api: Api, inventory: Planned) -> str:
+def _get_cluster_dns_ip(api: Api, inventory: Inventory) -> str:
     service = kubernetes.service(api, inventory.services["coredns"].namespace, CLUSTER_DNS)
     return service.cluster_ip if service else CLUSTER_DNS
 
@@ -189,7 +189,7 @@ def _query_primary(names: NameServers, host: str, record: Recorder) -> tuple[str
     )
 )
 def services_have_policy(
-    api: Api, inventory: Planned, names: NameServers, record: Recorder, policy: str
+    api: Api, inventory: Inventory, names: NameServers, record: Recorder, policy: str
 ) -> None:
     services = record(
         "PowerDNS' Services", powerdns.list_services(api, inventory.services["powerdns"].namespace)
@@ -219,7 +219,7 @@ def pod_has_sysctl(in_powerdns: Callable[[], Vantage], record: Recorder, name: s
 
 
 @then("its namespace admits privileged pods")
-def namespace_admits_privileged(api: Api, inventory: Planned, record: Recorder) -> None:
+def namespace_admits_privileged(api: Api, inventory: Inventory, record: Recorder) -> None:
     namespace = inventory.services["powerdns"].namespace
     level = record(f"the pod security level of {namespace}", powerdns.pod_security_level(api, namespace))
     with blaming(POWERDNS_SETTING_DIFFERS, Ref("Namespace", "", namespace)):
@@ -240,7 +240,7 @@ def pod_excludes_ports(powerdns_pod: Callable[[], Pod], record: Recorder, ports:
 
 @then("PowerDNS allows an AXFR to exactly the networks in the inventory")
 def axfr_is_for_planned_networks(
-    in_powerdns: Callable[[], Vantage], inventory: Planned, record: Recorder
+    in_powerdns: Callable[[], Vantage], inventory: Inventory, record: Recorder
 ) -> None:
     settings = record("PowerDNS' settings", powerdns.read_settings(in_powerdns()))
     with blaming(NAME_SERVER_ACCESS_DIFFERS, _POWERDNS):
@@ -267,7 +267,7 @@ def unsigned_update_is_refused(
 
 
 @then("the API's only Service has type ClusterIP")
-def api_is_internal(api: Api, inventory: Planned, record: Recorder) -> None:
+def api_is_internal(api: Api, inventory: Inventory, record: Recorder) -> None:
     services = record(
         "PowerDNS' Services", powerdns.list_services(api, inventory.services["powerdns"].namespace)
     )

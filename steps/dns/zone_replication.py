@@ -48,7 +48,7 @@ from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import CannotObserve, Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("dns/zone_replication.feature")
 
@@ -88,7 +88,7 @@ def _compare_with_database(axfr: Axfr, pod: Vantage) -> Difference | str:
 @then("within the refresh interval the VPS has the primary's serial")
 @when("the VPS has the primary's serial")
 def vps_has_serial(
-    eventually: Wait, names: NameServers, inventory: Planned, within_refresh: Timeouts
+    eventually: Wait, names: NameServers, inventory: Inventory, within_refresh: Timeouts
 ) -> None:
     with blaming(ZONE_NOT_TRANSFERRED, names.zone):
         assert isinstance(await_zone_replication(eventually, names, inventory, within_refresh), InStep)
@@ -133,7 +133,7 @@ def _extract_records(name: str, rdtype: str, answer: object) -> Iterable[Record]
 
 
 @then("the primary and the VPS have the SOA refresh and retry intervals in the inventory")
-def soa_is_planned(names: NameServers, inventory: Planned, record: Recorder) -> None:
+def soa_is_planned(names: NameServers, inventory: Inventory, record: Recorder) -> None:
     soas = {"the primary": names.soa(names.at_primary), "the VPS": names.soa(names.at_vps)}
     timers = {
         name: _describe_timers(soa.refresh, soa.retry) for name, soa in record("the SOAs", soas).items()
@@ -235,7 +235,7 @@ def _drop_apex_records(outcome: object) -> Iterable[Record]:
 
 
 @then("the SOA's expire and minimum are within the limits in the inventory")
-def soa_is_within_limits(names: NameServers, inventory: Planned, record: Recorder) -> None:
+def soa_is_within_limits(names: NameServers, inventory: Inventory, record: Recorder) -> None:
     soa = record("the SOA at the primary", names.soa(names.at_primary))
     limits = inventory.dns.expire, inventory.dns.minimum
     with blaming(SOA_DIFFERS, names.zone):
@@ -246,7 +246,7 @@ def soa_is_within_limits(names: NameServers, inventory: Planned, record: Recorde
 
 
 @given("the path to the VPS drops ICMP fragmentation-needed and does not clamp the MSS")
-def drop_icmp(breaking: ActiveFaults, inventory: Planned) -> None:
+def drop_icmp(breaking: ActiveFaults, inventory: Inventory) -> None:
     breaking.inject("icmp_dropped_at_subnet_routers" if inventory.tailnet else "icmp_dropped_at_gateway")
 
 

@@ -23,7 +23,7 @@ from clusterspec.journeys.shared.flux import (
 from clusterspec.journeys.shared.names import TimeoutsByName
 from clusterspec.journeys.wiring import GitBranch, StopAsUnsupported, Wait
 from clusterspec.probes.gitops.applied import Applied
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("gitops/commits.feature")
 
@@ -156,7 +156,7 @@ def _get_ready_time(objects: Mapping[str, Applied], name: str) -> float:
 
 
 @when("a branch is pushed", target_fixture="asked")
-def push(flux: Flux, inventory: Planned, unsupported: StopAsUnsupported, git_branch: GitBranch) -> str:
+def push(flux: Flux, inventory: Inventory, unsupported: StopAsUnsupported, git_branch: GitBranch) -> str:
     """Push a branch, and return the last reconcile request that the GitRepository had handled before the push."""
     _ = inventory.gitops.webhook or unsupported("the Git server reports no push (gitops.webhook)")
     before = flux.source().asked

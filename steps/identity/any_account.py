@@ -30,7 +30,7 @@ from clusterspec.probes.oidc import authorization, forgeries
 from clusterspec.probes.oidc.forgeries import Cookies
 from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.target.inventory import Planned, signin
+from clusterspec.target.inventory import Inventory, signin
 from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("identity/any_account.feature")
@@ -50,12 +50,12 @@ class Session:
 
 
 @given("the test account", target_fixture="account")
-def the_account(inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest) -> Account:
+def the_account(inventory: Inventory, credential: CredentialFile, request: pytest.FixtureRequest) -> Account:
     return _get_or_create_account(inventory, credential, request)
 
 
 def _get_or_create_account(
-    inventory: Planned, credential: CredentialFile, request: pytest.FixtureRequest
+    inventory: Inventory, credential: CredentialFile, request: pytest.FixtureRequest
 ) -> Account:
     """Return the account that `sign_in.account` names, or else create one through the provider's admin API.
 

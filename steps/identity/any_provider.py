@@ -32,7 +32,7 @@ from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.together import map_concurrently
-from clusterspec.target.inventory import Inventory, signin
+from clusterspec.target.inventory import ParsedInventory, signin
 
 scenarios("identity/any_provider.feature")
 
@@ -259,7 +259,7 @@ def forgeries_are_presented(follow_logins: FollowLogins, record: Recorder) -> Fo
     )
 
 
-def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: Recorder) -> Forgeries:
+def _send_forgeries(websites: Sequence[Website], inventory: ParsedInventory, record: Recorder) -> Forgeries:
     def send_to_website(website: Website) -> Sequence[Tried]:
         entrance = website.entrance
         account = _guess_username(inventory, entrance.host)
@@ -279,7 +279,7 @@ def _send_forgeries(websites: Sequence[Website], inventory: Inventory, record: R
     return attempts
 
 
-def _guess_username(inventory: Inventory, host: str) -> str:
+def _guess_username(inventory: ParsedInventory, host: str) -> str:
     """Return a username that probably exists, because a website may trust a header only for known users."""
     for name, party in inventory.relying_parties.items():
         administrator = party.administrator or APPLICATIONS[name].administrator

@@ -37,7 +37,7 @@ from clusterspec.probes.oidc.relying_party import (
 from clusterspec.probes.oidc.signin import REASON_REDIRECT_URI, Callback, Denied, LoginPage
 from clusterspec.probes.oidc.tokens import RefusedExchange
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.target.inventory import Identity, Planned
+from clusterspec.target.inventory import Identity, Inventory
 
 scenarios("identity/forgeries.feature")
 
@@ -118,7 +118,7 @@ def code_still_works(attempt: LoginAttempt, person: SsoUser, record: Recorder) -
     target_fixture="altered",
 )
 def redirect_uri_is_altered(
-    relying_party: GetSsoApplication, inventory: Planned, name: str, record: Recorder
+    relying_party: GetSsoApplication, inventory: Inventory, name: str, record: Recorder
 ) -> AlteredLogins:
     party = relying_party(name)
     responses = {
@@ -194,7 +194,7 @@ def party_rejects(attempt: LoginAttempt, name: str, what: str, record: Recorder)
 
 
 @given("a scope that makes the provider issue ID tokens for another audience", target_fixture="scope")
-def foreign_audience(inventory: Planned, unsupported: StopAsUnsupported) -> str:
+def foreign_audience(inventory: Inventory, unsupported: StopAsUnsupported) -> str:
     return inventory.identity.foreign_audience or unsupported("[identity] has no foreign_audience")
 
 

@@ -32,7 +32,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("identity/identity_provider.feature")
 
@@ -70,7 +70,7 @@ class SignedIn:
 
 
 @when("the discovery document of every relying party's issuer is requested", target_fixture="described")
-def documents_are_requested(as_client: GetOidcClient, inventory: Planned) -> DiscoveryDocuments:
+def documents_are_requested(as_client: GetOidcClient, inventory: Inventory) -> DiscoveryDocuments:
     responses = {name: as_client.describe(party) for name, party in inventory.relying_parties.items()}
     with blaming(
         NONE_EXISTS, Ref("Client", "", ""), "Add the applications to [relying_parties] in the inventory."
@@ -80,7 +80,7 @@ def documents_are_requested(as_client: GetOidcClient, inventory: Planned) -> Dis
 
 
 def _require_documents(
-    responses: Mapping[str, Discovery | Response | NetworkFailure], inventory: Planned
+    responses: Mapping[str, Discovery | Response | NetworkFailure], inventory: Inventory
 ) -> DiscoveryDocuments:
     documents = {name: answer for name, answer in responses.items() if isinstance(answer, Discovery)}
     issuers = (inventory.identity.issuer_of(party.client_id) for party in inventory.relying_parties.values())

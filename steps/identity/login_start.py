@@ -22,7 +22,7 @@ from clusterspec.probes.oidc.relying_party import Start
 from clusterspec.probes.oidc.signin import LoginPage
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("identity/login_start.feature")
 
@@ -63,7 +63,7 @@ def client_starts_login(relying_party: GetSsoApplication, name: str, record: Rec
 
 
 @then("it is redirected to the issuer's public host over HTTPS")
-def redirected_to_issuer(begun: StartedLogin, inventory: Planned) -> None:
+def redirected_to_issuer(begun: StartedLogin, inventory: Inventory) -> None:
     issuer = inventory.identity.issuer_of(begun.party.planned.client_id)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
         assert (actual := (begun.start.host, begun.start.location.partition(":")[0])) == (
@@ -97,7 +97,7 @@ def request_is_as_planned(begun: StartedLogin) -> None:
 
 
 @then("the provider shows its login page")
-def provider_shows_login_page(begun: StartedLogin, inventory: Planned, record: Recorder) -> None:
+def provider_shows_login_page(begun: StartedLogin, inventory: Inventory, record: Recorder) -> None:
     page = codes.open_authorization(begun.visitor, inventory.identity.kind, begun.start.location)
     record("the provider's page", page, begun.party.internet)
     with blaming(LOGIN_PAGE_NOT_SHOWN, begun.party.client_ref):

@@ -8,7 +8,7 @@ from clusterspec.journeys.shared.people import SsoUser, SsoUsers
 from clusterspec.journeys.shared.relying_parties import GetSsoApplication, LoginAttempt, SignIn
 from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.signin import REASON_CREDENTIALS, REASON_DISABLED, REASON_FORBIDDEN, Denied
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("identity/refusals.feature")
 
@@ -34,7 +34,7 @@ def right_password(
 
 
 @then(parsers.parse("the provider rejects the {reason}"))
-def provider_rejects(attempt: LoginAttempt, inventory: Planned, reason: str) -> None:
+def provider_rejects(attempt: LoginAttempt, inventory: Inventory, reason: str) -> None:
     expected_reason = codes.REPORTED_AS.get((inventory.identity.kind, REASONS[reason]), REASONS[reason])
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.client_ref):
         assert isinstance(attempt.ended, Denied), f"the provider does not reject the login: {attempt.ended}"

@@ -25,7 +25,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.products.application import EMAIL, ROLE, SOURCE
 from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Identity, Planned
+from clusterspec.target.inventory import Identity, Inventory
 
 scenarios("identity/single_sign_on.feature")
 
@@ -95,14 +95,16 @@ def _build_site(party: SsoApplication) -> Site:
 
 
 @pytest.fixture
-def browse(inventory: Planned, internet: Vantage, windows: BrowserWindows, record: Recorder) -> BrowserLogins:
+def browse(
+    inventory: Inventory, internet: Vantage, windows: BrowserWindows, record: Recorder
+) -> BrowserLogins:
     return BrowserLogins(inventory.identity, internet, windows, record)
 
 
 class AdminGroup:
     """Returns the admin group of an application; without one the scenario is unsupported."""
 
-    def __init__(self, inventory: Planned, unsupported: StopAsUnsupported) -> None:
+    def __init__(self, inventory: Inventory, unsupported: StopAsUnsupported) -> None:
         self._inventory, self._unsupported = inventory, unsupported
 
     def __call__(self, name: str) -> str:
@@ -112,7 +114,7 @@ class AdminGroup:
 
 
 @pytest.fixture
-def admin_group(inventory: Planned, unsupported: StopAsUnsupported) -> AdminGroup:
+def admin_group(inventory: Inventory, unsupported: StopAsUnsupported) -> AdminGroup:
     """Return a function that looks up an application's admin group: ``admin_group("Gitea")``."""
     return AdminGroup(inventory, unsupported)
 

@@ -9,7 +9,7 @@ from clusterspec.journeys.wiring import GetNodeVantage, GetPodVantage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.network import cilium, cilium_mesh
 from clusterspec.probes.network.cilium import Agents
-from clusterspec.target.inventory import LeftOut, Planned
+from clusterspec.target.inventory import Inventory, LeftOut
 from clusterspec.target.inventory.cni import Cilium
 
 scenarios("networking/cilium.feature")
@@ -19,7 +19,7 @@ AGENT_SYNC_TIMEOUT = "service_answers"
 
 
 @pytest.fixture
-def installed(inventory: Planned) -> Cilium:
+def installed(inventory: Inventory) -> Cilium:
     """The inventory's [cni.cilium] settings."""
     if inventory.cni.cilium is None:
         raise LeftOut("[cni.cilium]")
@@ -52,7 +52,7 @@ def operator_runs(settles: AwaitNoFindings, api: Api, installed: Cilium) -> None
 
 @then("every running pod has a ready CiliumEndpoint with its address")
 def pods_have_endpoints(
-    settles: AwaitNoFindings, api: Api, inventory: Planned, record: Recorder, some: RequireSome
+    settles: AwaitNoFindings, api: Api, inventory: Inventory, record: Recorder, some: RequireSome
 ) -> None:
     some(
         "pod in the pod network",
@@ -69,7 +69,7 @@ def pods_have_endpoints(
     "every node reaches the cilium-health endpoints of every other node, on the host and in the pod network"
 )
 def nodes_reach_each_other(
-    settles: AwaitNoFindings, api: Api, inventory: Planned, at_node: GetNodeVantage
+    settles: AwaitNoFindings, api: Api, inventory: Inventory, at_node: GetNodeVantage
 ) -> None:
     names = [node.name for node in inventory.nodes]
     settles(

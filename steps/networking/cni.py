@@ -27,7 +27,7 @@ from clusterspec.probes.network import greeting
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("networking/cni.feature")
 
@@ -57,19 +57,19 @@ class Resolver:
 
 
 @given(parsers.re("an echo pod runs on (?P<where>the .+)"), target_fixture="greeters")
-def echo_pod_on(start_greeters: StartEchoPods, inventory: Planned, where: str) -> EchoPods:
+def echo_pod_on(start_greeters: StartEchoPods, inventory: Inventory, where: str) -> EchoPods:
     return start_greeters([node_addresses.select_node_for_pod(inventory, where).name])
 
 
 @when(parsers.re("a pod on (?P<where>the .+) sends a request to its IP"), target_fixture="call")
 def pod_sends_request(
-    greeters: EchoPods, start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, where: str
+    greeters: EchoPods, start_greeters: StartEchoPods, inventory: Inventory, in_pod: GetPodVantage, where: str
 ) -> Call:
     client = _start_client(start_greeters, inventory, where)
     return _prepare_request(greeters, in_pod(client.namespace, client.name))
 
 
-def _start_client(start_greeters: StartEchoPods, inventory: Planned, where: str) -> Pod:
+def _start_client(start_greeters: StartEchoPods, inventory: Inventory, where: str) -> Pod:
     node = node_addresses.select_node_for_pod(inventory, where).name
     return start_greeters([node], CLIENT).pods[node]
 
@@ -83,7 +83,7 @@ def _prepare_request(greeters: EchoPods, vantage: Vantage) -> Call:
     parsers.re("(?P<where>the .+ (worker|control-plane node)) sends a request to its IP"),
     target_fixture="call",
 )
-def node_sends_request(greeters: EchoPods, inventory: Planned, at_node: GetNodeVantage, where: str) -> Call:
+def node_sends_request(greeters: EchoPods, inventory: Inventory, at_node: GetNodeVantage, where: str) -> Call:
     return _prepare_request(greeters, at_node(node_addresses.select_node_for_pod(inventory, where).name))
 
 
@@ -106,7 +106,7 @@ def that_pod_answers(eventually: Wait, call: Call, greeters: EchoPods) -> None:
 
 
 @given("echo pods run on all workers", target_fixture="greeters")
-def echo_pods_on_workers(start_greeters: StartEchoPods, inventory: Planned) -> EchoPods:
+def echo_pods_on_workers(start_greeters: StartEchoPods, inventory: Inventory) -> EchoPods:
     return start_greeters([node.name for node in inventory.pod_nodes])
 
 
@@ -115,7 +115,7 @@ def pods_call_service(
     greeters: EchoPods,
     start_greeters: StartEchoPods,
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     in_pod: GetPodVantage,
     how: str,
 ) -> ServiceCalls:
@@ -154,13 +154,13 @@ def echo_pods_answer(eventually: Wait, calls: ServiceCalls, greeters: EchoPods) 
 
 @when("a pod on the last worker queries cluster DNS", target_fixture="resolver")
 def pod_queries_dns(
-    start_greeters: StartEchoPods, inventory: Planned, api: Api, in_pod: GetPodVantage
+    start_greeters: StartEchoPods, inventory: Inventory, api: Api, in_pod: GetPodVantage
 ) -> Resolver:
     client = _start_client(start_greeters, inventory, "the last worker")
     return Resolver(in_pod(client.namespace, client.name), _find_dns_server(api, inventory))
 
 
-def _find_dns_server(api: Api, inventory: Planned) -> str:
+def _find_dns_server(api: Api, inventory: Inventory) -> str:
     namespace = inventory.services["coredns"].namespace
     service = kubernetes.service(api, namespace, DNS_SERVICE)
     candidates = () if service or inventory.conventions else kubernetes.services(api, namespace)
@@ -202,7 +202,7 @@ def unknown_service(resolver: Resolver, greeters: EchoPods, record: Recorder, rc
 
 @then("cluster DNS resolves the ACME directory's host on every node")
 def public_names_are_resolved(
-    api: Api, inventory: Planned, acme: Acme, at_node: GetNodeVantage, record: Recorder
+    api: Api, inventory: Inventory, acme: Acme, at_node: GetNodeVantage, record: Recorder
 ) -> None:
     server = _find_dns_server(api, inventory)
     answers = {

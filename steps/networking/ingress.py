@@ -37,7 +37,7 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import ingresses
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("networking/ingress.feature")
 
@@ -46,7 +46,7 @@ HandshakeAndResponse = tuple[Handshake | NetworkFailure, Response | NetworkFailu
 
 
 @then("the ingress controller has the number of ready pods in the inventory, each on a different node")
-def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
+def pods_are_spread(eventually: Wait, api: Api, inventory: Inventory) -> None:
     # Poll, because a rollout may be replacing one of the pods.
     with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
         eventually(
@@ -58,7 +58,7 @@ def pods_are_spread(eventually: Wait, api: Api, inventory: Planned) -> None:
 
 
 @then("the IngressClass in the inventory is the only default")
-def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> None:
+def default_class_is_planned(api: Api, inventory: Inventory, record: Recorder) -> None:
     classes = record("the IngressClasses", ingresses.list_classes(api))
     with blaming(DEFAULT_CLASS_DIFFERS, Ref("IngressClass", "", inventory.ingress.class_name)):
         defaults = [ingress_class.name for ingress_class in classes if ingress_class.default]
@@ -87,7 +87,7 @@ def _list_ingresses(api: Api, record: Recorder) -> tuple[ingresses.Ingress, ...]
 
 
 @then("the ingress controller's Service has the ingress VIP")
-def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
+def service_has_vip(api: Api, inventory: Inventory, record: Recorder) -> None:
     namespace, vip = inventory.services["ingress"].namespace, str(inventory.vips.ingress)
     services = record("the Services of the ingress controller", kubernetes.services(api, namespace))
     with blaming(INGRESS_VIP_NOT_REACHED, subjects.host_ref(vip)):
@@ -98,7 +98,7 @@ def service_has_vip(api: Api, inventory: Planned, record: Recorder) -> None:
 
 @when("a client requests an unknown host", target_fixture="answers")
 def request_unknown_host(
-    unknown_host: str, workstation: Vantage, inventory: Planned, record: Recorder
+    unknown_host: str, workstation: Vantage, inventory: Inventory, record: Recorder
 ) -> HandshakeAndResponse:
     vip = str(inventory.vips.ingress)
     handshake = record("the TLS handshake", tls.handshake(workstation, vip, PORT, unknown_host), workstation)
@@ -119,7 +119,7 @@ def answered_without_certificate(answers: HandshakeAndResponse, websites: Websit
 
 @then("every website's host receives its own certificate")
 def websites_have_certificates(
-    websites: Websites, workstation: Vantage, inventory: Planned, record: Recorder
+    websites: Websites, workstation: Vantage, inventory: Inventory, record: Recorder
 ) -> None:
     handshakes = collect_handshakes(workstation, str(inventory.vips.ingress), websites.hosts, None)
     failures = {
@@ -140,7 +140,7 @@ def websites_are_published(websites: Websites) -> None:
 
 @then("the ingress VIP redirects every website from HTTP to HTTPS")
 def http_is_redirected(
-    workstation: Vantage, inventory: Planned, websites: Websites, record: Recorder
+    workstation: Vantage, inventory: Inventory, websites: Websites, record: Recorder
 ) -> None:
     responses = {
         host: request_at(workstation, str(inventory.vips.ingress), host, websites.path(host))

@@ -22,7 +22,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import AddressPool, Api
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Node, Planned
+from clusterspec.target.inventory import Inventory, Node
 
 scenarios("networking/metallb.feature")
 
@@ -43,7 +43,7 @@ class AnnouncedService:
 
 
 @then("MetalLB has exactly the pools and ranges in the inventory")
-def pools_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
+def pools_are_planned(api: Api, inventory: Inventory, record: Recorder) -> None:
     pools = _keep_ipv4_ranges(
         record("MetalLB's pools", {pool.name: pool.ranges for pool in kubernetes.address_pools(api)})
     )
@@ -79,7 +79,7 @@ def pool_assigns(api: Api, record: Recorder, pool: str, how: str) -> None:
 
 @when("a LoadBalancer Service is created", target_fixture="greeters")
 def create_first(
-    start_greeters: StartEchoPods, load_balancers: LoadBalancers, inventory: Planned
+    start_greeters: StartEchoPods, load_balancers: LoadBalancers, inventory: Inventory
 ) -> EchoPods:
     greeters = start_greeters([node.name for node in inventory.pod_nodes])
     load_balancers.create(FIRST, pods=greeters.service)
@@ -166,7 +166,7 @@ def next_has_an_address(load_balancers: LoadBalancers) -> None:
 
 @given("a LoadBalancer Service answers the operator's workstation", target_fixture="announced")
 def announced_service(
-    start_greeters: StartEchoPods, load_balancers: LoadBalancers, inventory: Planned, workstation: Vantage
+    start_greeters: StartEchoPods, load_balancers: LoadBalancers, inventory: Inventory, workstation: Vantage
 ) -> AnnouncedService:
     greeters = create_first(start_greeters, load_balancers, inventory)
     load_balancers.answered(workstation, load_balancers.address(FIRST), greeters)

@@ -21,7 +21,7 @@ from clusterspec.probes.kubernetes import Pod
 from clusterspec.probes.network import greeting
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("networking/policies.feature")
 
@@ -70,7 +70,7 @@ class PolicyTestPods:
         )
 
 
-def _start_pods(start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage) -> PolicyTestPods:
+def _start_pods(start_greeters: StartEchoPods, inventory: Inventory, in_pod: GetPodVantage) -> PolicyTestPods:
     first, last = inventory.pod_nodes[0].name, inventory.pod_nodes[-1].name
     server = start_greeters([last], SERVER).pods[last]
     # Run both clients on one node, so that they differ only in their labels.
@@ -80,7 +80,7 @@ def _start_pods(start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPo
 
 @given("a server pod on the last worker answers a client pod and another pod", target_fixture="guarded")
 def server_answers_everybody(
-    start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, eventually: Wait
+    start_greeters: StartEchoPods, inventory: Inventory, in_pod: GetPodVantage, eventually: Wait
 ) -> PolicyTestPods:
     guarded = _start_pods(start_greeters, inventory, in_pod)
     eventually(
@@ -108,7 +108,7 @@ def policy_is_deleted(scratch: Scratch) -> None:
 
 
 @then(parsers.re(f"the server answers (?P<whom>{'|'.join(ALLOWED_CLIENTS)})"))
-def server_answers(eventually: Wait, inventory: Planned, guarded: PolicyTestPods, whom: str) -> None:
+def server_answers(eventually: Wait, inventory: Inventory, guarded: PolicyTestPods, whom: str) -> None:
     base_timeouts = inventory.timeouts["service_answers"]
     with blaming(POLICY_UNSTEADY, Ref("Node", "", guarded.server.node)):
         eventually(

@@ -68,7 +68,7 @@ from clusterspec.probes.web import anonymous, ingresses, pages, sessions
 from clusterspec.probes.web.http import REDIRECTS, Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.probes.web.sessions import Announced
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("networking/public_path.feature")
 
@@ -115,7 +115,7 @@ class Neighbours:
     before: Mapping[tuple[str, str], tuple[str, ...]]
 
 
-def _get_primary_address(inventory: Planned) -> str:
+def _get_primary_address(inventory: Inventory) -> str:
     return str(inventory.vips.dns)
 
 
@@ -128,7 +128,7 @@ def create_ingress(make_website: MakeWebsites) -> Publication:
 def primary_resolves(
     eventually: Wait,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     publication: Publication,
     timeouts: TimeoutsByName,
 ) -> None:
@@ -147,7 +147,7 @@ def primary_resolves(
 def vps_resolves(
     eventually: Wait,
     internet: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     publication: Publication,
     within_refresh: Timeouts,
 ) -> None:
@@ -211,7 +211,7 @@ def two_ingresses(
     eventually: Wait,
     workstation: Vantage,
     internet: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     websites: Websites,
     within_refresh: Timeouts,
     timeouts: TimeoutsByName,
@@ -231,7 +231,11 @@ def two_ingresses(
 
 
 def _wait_for_records(
-    eventually: Wait, internet: Vantage, inventory: Planned, sites: tuple[ScratchWebsite, ...], within: float
+    eventually: Wait,
+    internet: Vantage,
+    inventory: Inventory,
+    sites: tuple[ScratchWebsite, ...],
+    within: float,
 ) -> None:
     with blaming(UNEXPECTED_DNS_ANSWER, subjects.host_ref(inventory.address_of("vps"))):
         eventually(
@@ -246,7 +250,7 @@ def _wait_for_records(
 
 
 def _query_records(
-    workstation: Vantage, internet: Vantage, inventory: Planned, hosts: tuple[str, ...]
+    workstation: Vantage, internet: Vantage, inventory: Inventory, hosts: tuple[str, ...]
 ) -> Mapping[tuple[str, str], tuple[str, ...]]:
     """Return the A and TXT records of these hosts at the primary and at the VPS."""
     servers = ((workstation, _get_primary_address(inventory)), (internet, inventory.address_of("vps")))
@@ -279,7 +283,7 @@ def delete_first(scratch: Scratch, neighbours: Neighbours) -> None:
 def host_is_gone_at_primary(
     eventually: Wait,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     neighbours: Neighbours,
     timeouts: TimeoutsByName,
 ) -> None:
@@ -295,7 +299,11 @@ def host_is_gone_at_primary(
 
 @then("within the zone's refresh interval the VPS answers NXDOMAIN too")
 def host_is_gone_at_vps(
-    eventually: Wait, internet: Vantage, inventory: Planned, neighbours: Neighbours, within_refresh: Timeouts
+    eventually: Wait,
+    internet: Vantage,
+    inventory: Inventory,
+    neighbours: Neighbours,
+    within_refresh: Timeouts,
 ) -> None:
     with blaming(ZONE_NOT_TRANSFERRED, subjects.host_ref(inventory.address_of("vps"))):
         eventually(
@@ -309,7 +317,7 @@ def host_is_gone_at_vps(
 
 @then("both servers keep all other records")
 def other_records_are_unchanged(
-    workstation: Vantage, internet: Vantage, inventory: Planned, neighbours: Neighbours, record: Recorder
+    workstation: Vantage, internet: Vantage, inventory: Inventory, neighbours: Neighbours, record: Recorder
 ) -> None:
     hosts = tuple(dict.fromkeys(line.partition(" ")[0] for _server, line in neighbours.before))
     records = record(
@@ -356,7 +364,9 @@ def _find_unserved(
 
 
 @then("a public resolver resolves each host to the VPS only")
-def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> None:
+def hosts_resolve_to_vps(
+    internet: Vantage, inventory: Inventory, websites: Websites, record: Recorder
+) -> None:
     resolved = {
         host: _extract_data(dns.query(internet, inventory.resolver, host, "A"), "A")
         for host in websites.hosts
@@ -371,7 +381,7 @@ def hosts_resolve_to_vps(internet: Vantage, inventory: Planned, websites: Websit
 @then(
     "every host with an upload size in the inventory accepts a request for that size from the public internet"
 )
-def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
+def uploads_are_accepted(internet: Vantage, inventory: Inventory, acme: Acme, record: Recorder) -> None:
     answers = {
         host: sessions.probe_body_size(internet, host, size * MEGABYTE, acme.chosen.roots)
         for host, size in inventory.uploads.items()
@@ -393,7 +403,7 @@ def uploads_are_accepted(internet: Vantage, inventory: Planned, acme: Acme, reco
 def only_planned_hosts_are_public(
     api: Api,
     internet: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     websites: Websites,
     own_answers: ResponseClassifier,
     zone_records: ZoneRecords,
@@ -456,7 +466,9 @@ def _list_unplanned_hosts(
 @when(
     "an anonymous client requests each website that needs a login, through the VPS", target_fixture="visits"
 )
-def visit_anonymously(internet: Vantage, inventory: Planned, websites: Websites, record: Recorder) -> Visits:
+def visit_anonymously(
+    internet: Vantage, inventory: Inventory, websites: Websites, record: Recorder
+) -> Visits:
     visits = visit_paths(Pinned(internet, inventory.address_of("vps")), inventory.logins, websites.ingresses)
     # Record plain text. As structured observations, these expected responses would mislead root cause analysis.
     record("the answers to anonymous requests", describe_visits(visits), internet)
@@ -471,7 +483,7 @@ def websites_answer(visits: Visits) -> None:
 
 
 @then("only their public paths are served without a login")
-def login_is_required(inventory: Planned, visits: Visits, record: Recorder) -> None:
+def login_is_required(inventory: Inventory, visits: Visits, record: Recorder) -> None:
     open_paths = record("the paths that lack a login", find_unprotected(inventory.logins, visits))
     with blaming(
         PLANNED_LOGIN_MISSING, subjects.first_name_ref("Host", (visit.host for visit in open_paths))

@@ -22,7 +22,7 @@ from clusterspec.probes.network.routes import NetworkPath
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("networking/routes.feature")
 
@@ -31,7 +31,7 @@ _VPS = Ref("VPS", "", "")
 
 
 @then("the VPS's routes to all MetalLB pools use the tailnet")
-def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Planned, record: Recorder) -> None:
+def pool_routes_use_tailnet(api: Api, vps: Vantage, inventory: Inventory, record: Recorder) -> None:
     pools = record("MetalLB's pools", kubernetes.address_pools(api))
     sources = _read_source_addresses(
         vps, sorted({str(address) for pool in pools for bounds in pool.ranges for address in bounds}), record
@@ -53,7 +53,7 @@ def _read_source_addresses(vps: Vantage, addresses: Sequence[str], record: Recor
 
 
 @then("the VPS's routes to all VIPs use the tailnet")
-def vip_routes_use_tailnet(vps: Vantage, inventory: Planned, record: Recorder) -> None:
+def vip_routes_use_tailnet(vps: Vantage, inventory: Inventory, record: Recorder) -> None:
     vips = [str(vip) for vip in (inventory.vips.api, inventory.vips.ingress, inventory.vips.dns)]
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         sources = _read_source_addresses(vps, vips, record)
@@ -84,7 +84,7 @@ def internet_reaches_vps(internet: Vantage, address_of: AddressOf, record: Recor
 
 
 @then("it does not reach the API VIP")
-def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: Recorder) -> None:
+def internet_does_not_reach_vip(internet: Vantage, inventory: Inventory, record: Recorder) -> None:
     outcome = record(
         "a connection to the API VIP", tcp.connect(internet, str(inventory.vips.api), API_PORT), internet
     )
@@ -95,7 +95,7 @@ def internet_does_not_reach_vip(internet: Vantage, inventory: Planned, record: R
 
 
 @then(parsers.parse("the VPS's route to the API VIP has MTU {size:d}"))
-def route_has_mtu(vps: Vantage, inventory: Planned, record: Recorder, size: int) -> None:
+def route_has_mtu(vps: Vantage, inventory: Inventory, record: Recorder, size: int) -> None:
     route = record("the route to the API VIP", routes.get_route(vps, str(inventory.vips.api)), vps)
     with blaming(VPS_ROUTE_DIFFERS, _VPS):
         assert isinstance(route, NetworkPath), f"the VPS has no route to the API VIP: {route}"

@@ -7,14 +7,14 @@ from clusterspec.journeys.wiring import GetNodeVantage
 from clusterspec.probes.network import routes
 from clusterspec.probes.tailnet import rules
 from clusterspec.probes.tailnet.survey import TcpEndpoint
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("networking/tailnet_nodes.feature")
 
 
 @then("no node's route to a VIP uses Tailscale's interface")
 def vips_are_near(
-    at_node: GetNodeVantage, inventory: Planned, vip_ports: tuple[TcpEndpoint, ...], record: Recorder
+    at_node: GetNodeVantage, inventory: Inventory, vip_ports: tuple[TcpEndpoint, ...], record: Recorder
 ) -> None:
     node_routes = {
         node.name: routes.get_first_hops(at_node(node.name), dict(vip_ports)) for node in inventory.nodes

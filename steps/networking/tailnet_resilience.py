@@ -15,7 +15,7 @@ from clusterspec.journeys.shared.record import Recorder, nothing_found
 from clusterspec.journeys.wiring import Power, Wait
 from clusterspec.probes.tailnet.survey import Survey, TcpEndpoint
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Node, Planned
+from clusterspec.target.inventory import Inventory, Node
 
 scenarios("networking/tailnet_resilience.feature")
 
@@ -34,7 +34,7 @@ class RouterLoss:
 
 
 @pytest.fixture
-def serving_router(tailnet: Survey, inventory: Planned, record: Recorder) -> Node:
+def serving_router(tailnet: Survey, inventory: Inventory, record: Recorder) -> Node:
     """The subnet router that currently carries the VPS's traffic."""
     peer = record("the serving router", tailnet.vps.status().router(tailnet.plan.route), tailnet.vps.vantage)
     routers = [node for node in inventory.controlplanes if peer and node.name == peer.name]
@@ -77,7 +77,7 @@ def router_on(power: Power, loss: RouterLoss) -> None:
 def route_fails_over(
     eventually: Wait,
     tailnet: Survey,
-    inventory: Planned,
+    inventory: Inventory,
     vip_ports: tuple[TcpEndpoint, ...],
     loss: RouterLoss,
     record: Recorder,

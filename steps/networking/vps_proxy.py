@@ -40,7 +40,7 @@ from clusterspec.probes.waiting import Timeouts
 from clusterspec.probes.web import sessions
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.sessions import Session
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("networking/vps_proxy.feature")
 
@@ -87,7 +87,7 @@ def _extract_chains(handshakes: HandshakesByHost) -> Chains:
 def chains_are_the_same(
     internet: Vantage,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     websites: Websites,
     acme: Acme,
     record: Recorder,
@@ -117,7 +117,7 @@ def chains_are_the_same(
 
 @when(parsers.parse("a public client connects to the VPS with {sni}"), target_fixture="handshakes")
 def connect_to_vps(
-    internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder, sni: str
+    internet: Vantage, workstation: Vantage, inventory: Inventory, record: Recorder, sni: str
 ) -> Handshakes:
     names = {"no SNI": None, "an unknown SNI": _UNKNOWN_SNI}
     name = names[sni] if sni in names else inventory.own_site  # noqa: SIM401 - own_site is read only then
@@ -125,7 +125,7 @@ def connect_to_vps(
 
 
 def _collect_handshakes(
-    internet: Vantage, workstation: Vantage, inventory: Planned, sni: str | None
+    internet: Vantage, workstation: Vantage, inventory: Inventory, sni: str | None
 ) -> Handshakes:
     return Handshakes(
         sni,
@@ -145,7 +145,7 @@ def not_forwarded(handshakes: Handshakes) -> None:
 
 @then("the VPS presents certificates for its own websites, and the cluster does not")
 def own_sites_are_served(
-    internet: Vantage, workstation: Vantage, inventory: Planned, record: Recorder
+    internet: Vantage, workstation: Vantage, inventory: Inventory, record: Recorder
 ) -> None:
     endpoints = {
         "the VPS": (internet, inventory.address_of("vps")),
@@ -162,7 +162,7 @@ def own_sites_are_served(
 
 
 def _list_served_sites(
-    vantage: Vantage, address: str, name: str, inventory: Planned, record: Recorder
+    vantage: Vantage, address: str, name: str, inventory: Inventory, record: Recorder
 ) -> tuple[str, ...]:
     """Return the websites of the VPS for which an address presents a certificate."""
     sites = inventory.vps.own_sites
@@ -177,7 +177,7 @@ def _list_served_sites(
 
 
 @then("the certificates of the VPS' own websites are valid for the number of days in the inventory")
-def own_certificates_are_valid(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
+def own_certificates_are_valid(internet: Vantage, inventory: Inventory, acme: Acme, record: Recorder) -> None:
     handshakes = collect_handshakes(
         internet, inventory.address_of("vps"), require_any("own website", inventory.vps.own_sites), None
     )
@@ -203,7 +203,7 @@ def _find_expiring(handshakes: HandshakesByHost, days: int) -> dict[str, str]:
     target_fixture="session",
 )
 def connection_is_idle(
-    holds: Wait, internet: Vantage, inventory: Planned, acme: Acme, seconds: int
+    holds: Wait, internet: Vantage, inventory: Inventory, acme: Acme, seconds: int
 ) -> Iterator[Session]:
     with sessions.open_session(internet, inventory.host_of("test-app"), acme.chosen.roots) as connection:
         with blaming(UNEXPECTED_ANSWER, subjects.host_ref(inventory.host_of("test-app"))):
@@ -228,7 +228,7 @@ def website_answers_again(session: Session, internet: Vantage, record: Recorder)
 
 @given("a new website answers plain HTTP at the ingress VIP", target_fixture="website")
 def website_at_the_ingress(
-    make_website: MakeWebsites, eventually: Wait, workstation: Vantage, inventory: Planned
+    make_website: MakeWebsites, eventually: Wait, workstation: Vantage, inventory: Inventory
 ) -> ScratchWebsite:
     site = make_website("plain")
     with blaming(UNEXPECTED_ANSWER, subjects.host_ref(site.host)):
@@ -244,7 +244,7 @@ def website_at_the_ingress(
 
 @when("a public client requests it over HTTP at the VPS", target_fixture="answer")
 def request_over_http(
-    internet: Vantage, inventory: Planned, website: ScratchWebsite, record: Recorder
+    internet: Vantage, inventory: Inventory, website: ScratchWebsite, record: Recorder
 ) -> Response | NetworkFailure:
     return record(
         "the VPS' answer", request_at(internet, inventory.address_of("vps"), website.host), internet
@@ -255,7 +255,7 @@ def request_over_http(
 def vps_answers_itself(
     answer: Response | NetworkFailure,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     website: ScratchWebsite,
     unknown_host: str,
     record: Recorder,

@@ -25,7 +25,7 @@ from clusterspec.journeys.wiring import KillPod, Power, Wait
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Acme, Node, Planned
+from clusterspec.target.inventory import Acme, Inventory, Node
 
 scenarios("networking/vps_proxy_resilience.feature")
 
@@ -58,7 +58,7 @@ def _get_first_down_host(states: Mapping[str, object]) -> Ref:
 
 
 @when("an ingress pod is killed")
-def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Planned, monitor: DowntimeMonitor) -> None:
+def kill_ingress_pod(kill_pod: KillPod, api: Api, inventory: Inventory, monitor: DowntimeMonitor) -> None:
     pod = next(pod for pod in controller_pods(api, inventory) if pod.ready and not pod.terminating)
     kill_pod(pod.namespace, pod.name)
     monitor.restart()
@@ -85,7 +85,7 @@ def websites_are_up_again(
 
 
 @then("all ingress pods run again, each on a different node")
-def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> None:
+def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Inventory) -> None:
     with blaming(INGRESS_PODS_NOT_SPREAD, Ref("Namespace", "", inventory.services["ingress"].namespace)):
         eventually(
             lambda: controller_pods(api, inventory),
@@ -97,7 +97,7 @@ def ingress_pods_run_again(eventually: Wait, api: Api, inventory: Planned) -> No
 
 @when("the node that announces the ingress VIP is powered off", target_fixture="switched")
 def announcer_off(
-    power: Power, api: Api, inventory: Planned, eventually: Wait, monitor: DowntimeMonitor
+    power: Power, api: Api, inventory: Inventory, eventually: Wait, monitor: DowntimeMonitor
 ) -> tuple[Node, ...]:
     switched = switch_power(
         power, (await_announcing_node(api, inventory, eventually, ingress_service(api, inventory)),), "off"
@@ -107,7 +107,7 @@ def announcer_off(
 
 
 @then("another node announces the ingress VIP")
-def another_announces(eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...]) -> None:
+def another_announces(eventually: Wait, api: Api, inventory: Inventory, switched: tuple[Node, ...]) -> None:
     new_announcer = await_announcing_node(
         api, inventory, eventually, ingress_service(api, inventory), other_than=switched
     )
@@ -123,7 +123,7 @@ def announcer_on(power: Power, switched: tuple[Node, ...]) -> None:
 
 
 @when("the VPS loses the tailnet route")
-def lose_route(breaking: ActiveFaults, monitor: DowntimeMonitor, inventory: Planned) -> None:
+def lose_route(breaking: ActiveFaults, monitor: DowntimeMonitor, inventory: Inventory) -> None:
     breaking.inject(ROUTES_NOT_ACCEPTED_FAULT if inventory.tailnet else ROUTE_MISSING_FAULT)
     monitor.restart()
 

@@ -36,7 +36,7 @@ from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Inventory, Planned
+from clusterspec.target.inventory import Inventory, ParsedInventory
 
 scenarios("nodes/control_plane.feature")
 
@@ -70,7 +70,7 @@ class AnonymousRequest:
 
 @then("every control-plane node has a healthy voting etcd member, and all members agree on one leader")
 def etcd_is_healthy(
-    eventually: Wait, workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials
+    eventually: Wait, workstation: Vantage, inventory: Inventory, etcd_certificates: etcd.EtcdCredentials
 ) -> None:
     # During an election the members do not agree.
     with blaming(ETCD_STATE_DIFFERS, etcd.ETCD):
@@ -85,7 +85,7 @@ def etcd_is_healthy(
 
 @then(parsers.parse("the API is ready at {where}"))
 def api_is_ready(
-    eventually: Wait, workstation: Vantage, target: Target, inventory: Planned, where: str
+    eventually: Wait, workstation: Vantage, target: Target, inventory: Inventory, where: str
 ) -> None:
     addresses = _list_api_addresses(inventory, where)
     # /readyz fails for a moment when a busy machine reaches etcd too late.
@@ -107,7 +107,7 @@ def api_is_ready(
         )
 
 
-def _list_api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
+def _list_api_addresses(inventory: Inventory, where: str) -> tuple[str, ...]:
     readers = {
         "its VIP": lambda: (str(inventory.vips.api),),
         "every control-plane node": lambda: tuple(str(node.address) for node in inventory.controlplanes),
@@ -117,7 +117,7 @@ def _list_api_addresses(inventory: Planned, where: str) -> tuple[str, ...]:
 
 @when(parsers.parse("an anonymous client requests {resource} from {endpoint}"), target_fixture="requested")
 def anonymous_client_requests(
-    workstation: Vantage, inventory: Planned, record: Recorder, resource: str, endpoint: str
+    workstation: Vantage, inventory: Inventory, record: Recorder, resource: str, endpoint: str
 ) -> AnonymousRequest:
     # Certificates are not verified here: no secret is sent, and the operator's request verifies them.
     path = PATHS[resource]
@@ -129,7 +129,7 @@ def anonymous_client_requests(
     )
 
 
-def _build_urls(inventory: Planned, endpoint: str) -> Mapping[str, str]:
+def _build_urls(inventory: Inventory, endpoint: str) -> Mapping[str, str]:
     if endpoint == KUBELETS:
         return {node.name: f"https://{node.address}:{KUBELET_PORT}" for node in inventory.nodes}
     addresses = _list_api_addresses(inventory, endpoint.removeprefix("the API at "))
@@ -158,7 +158,7 @@ def only_the_operator_is_authorized(
         )
 
 
-def _require_rejections(requested: AnonymousRequest, status: int, inventory: Inventory) -> None:
+def _require_rejections(requested: AnonymousRequest, status: int, inventory: ParsedInventory) -> None:
     statuses = {
         name: answer.status if isinstance(answer, Response) else answer
         for name, answer in requested.answers.items()
@@ -171,7 +171,7 @@ def _require_rejections(requested: AnonymousRequest, status: int, inventory: Inv
 
 
 def _get_expected_statuses(
-    statuses: Mapping[str, int | NetworkFailure], status: int, inventory: Inventory
+    statuses: Mapping[str, int | NetworkFailure], status: int, inventory: ParsedInventory
 ) -> dict[str, int]:
     """Return the HTTP status that each server must give an anonymous client.
 
@@ -197,7 +197,7 @@ def _request_as_operator(
 
 @then(parsers.parse("a control-plane node renews the lease of the {component}"))
 def component_has_leader(
-    eventually: Wait, api: Api, inventory: Planned, some: RequireSome, component: str
+    eventually: Wait, api: Api, inventory: Inventory, some: RequireSome, component: str
 ) -> None:
     before = some(f"lease of the {component}", leadership.get_leadership(api, component))
     with blaming(LEASE_NOT_RENEWED, Ref("Lease", "kube-system", component)):
@@ -216,7 +216,7 @@ def component_has_leader(
 
 
 @when("a worker's kubelet tries to annotate every node", target_fixture="annotating")
-def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, Allowed | Denied]:
+def kubelet_annotates(api: Api, inventory: Inventory, record: Recorder) -> Mapping[str, Allowed | Denied]:
     kubelet = Identity.of_node(inventory.workers[0].name)
     answers = {node.name: access.may_annotate_node(api, kubelet, node.name) for node in inventory.nodes}
     return record(f"the nodes that {kubelet.user} may annotate", answers)
@@ -224,7 +224,7 @@ def kubelet_annotates(api: Api, inventory: Planned, record: Recorder) -> Mapping
 
 @then(parsers.parse('it may annotate only its own node; the other requests get "{status:d} Forbidden"'))
 def only_its_own_node(
-    annotating: Mapping[str, Allowed | Denied], inventory: Planned, some: RequireSome, status: int
+    annotating: Mapping[str, Allowed | Denied], inventory: Inventory, some: RequireSome, status: int
 ) -> None:
     own_node = inventory.workers[0].name
     some(f"node that the user system:node:{own_node} may change", Allowed() in annotating.values())
@@ -258,7 +258,7 @@ def only_the_operator_may(api: Api, account_answer: Allowed | Denied, status: in
 
 @then(parsers.parse("every kubelet refuses connections on port {port:d}, but answers the API server"))
 def kubelets_have_no_port(
-    api: Api, workstation: Vantage, inventory: Planned, record: Recorder, some: RequireSome, port: int
+    api: Api, workstation: Vantage, inventory: Inventory, record: Recorder, some: RequireSome, port: int
 ) -> None:
     connections = {node.name: tcp.connect(workstation, str(node.address), port) for node in inventory.nodes}
     some(

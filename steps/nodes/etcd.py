@@ -14,14 +14,14 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("nodes/etcd.feature")
 
 
 @then("the member list has exactly the control-plane nodes, and each member has started")
 def members_are_planned(
-    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials, record: Recorder
+    workstation: Vantage, inventory: Inventory, etcd_certificates: etcd.EtcdCredentials, record: Recorder
 ) -> None:
     members = record(
         "the members of etcd", etcd.list_members(workstation, inventory, etcd_certificates), workstation
@@ -42,7 +42,7 @@ def _get_started_address(member: Member) -> str:
 
 @then("every member answers a client with the operator's certificate, and none answers without a certificate")
 def clients_need_a_certificate(
-    workstation: Vantage, inventory: Planned, etcd_certificates: etcd.EtcdCredentials, record: Recorder
+    workstation: Vantage, inventory: Inventory, etcd_certificates: etcd.EtcdCredentials, record: Recorder
 ) -> None:
     anonymous_responses = record(
         "etcd's answers without a certificate", _request_anonymously(workstation, inventory), workstation
@@ -61,6 +61,8 @@ def clients_need_a_certificate(
         )
 
 
-def _request_anonymously(workstation: Vantage, inventory: Planned) -> Mapping[str, Response | NetworkFailure]:
+def _request_anonymously(
+    workstation: Vantage, inventory: Inventory
+) -> Mapping[str, Response | NetworkFailure]:
     urls = {node.name: f"{etcd_client_url(node.address)}/version" for node in inventory.controlplanes}
     return {name: anonymous.get(workstation, url) for name, url in urls.items()}

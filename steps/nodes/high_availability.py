@@ -26,7 +26,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Node, Planned
+from clusterspec.target.inventory import Inventory, Node
 
 scenarios("nodes/high_availability.feature")
 
@@ -63,7 +63,9 @@ def lease_for_writes(scratch: Scratch, workstation: Vantage, target: Target) -> 
 
 
 @then("the API VIP answers and accepts writes in time")
-def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: TimeoutsByName) -> None:
+def vip_answers(
+    eventually: Wait, writer: LeaseWriter, inventory: Inventory, timeouts: TimeoutsByName
+) -> None:
     vip, kubeconfig = str(inventory.vips.api), writer.target.kubeconfig
     with blaming(API_NOT_READY, Ref("Host", "", vip)):
         eventually(
@@ -78,13 +80,13 @@ def vip_answers(eventually: Wait, writer: LeaseWriter, inventory: Planned, timeo
 
 @then("the API VIP accepts writes again in time")
 def quorum_returns(
-    eventually: Wait, writer: LeaseWriter, inventory: Planned, timeouts: TimeoutsByName
+    eventually: Wait, writer: LeaseWriter, inventory: Inventory, timeouts: TimeoutsByName
 ) -> None:
     with blaming(API_NOT_READY, Ref("Host", "", str(inventory.vips.api))):
         assert vip_accepts_writes(eventually, writer, inventory, timeouts["quorum_returns"].within)
 
 
-def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Planned, seconds: float) -> object:
+def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Inventory, seconds: float) -> object:
     with blaming(API_NOT_READY, Ref("Host", "", str(inventory.vips.api))):
         return eventually(
             lambda: writer.write(str(inventory.vips.api)),
@@ -99,7 +101,7 @@ def vip_accepts_writes(eventually: Wait, writer: LeaseWriter, inventory: Planned
 def control_plane_is_whole_again(
     eventually: Wait,
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     power: Outages,
     workstation: Vantage,
     etcd_certificates: etcd.EtcdCredentials,
@@ -119,7 +121,7 @@ def control_plane_is_whole_again(
 def quorum_is_lost(
     eventually: Wait,
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     etcd_certificates: etcd.EtcdCredentials,
     alive: int,
     all_: int,
@@ -141,7 +143,7 @@ def _list_leaders(states: etcd.EtcdStates) -> list[str]:
 
 @then("no API server accepts a write")
 def no_write_is_accepted(
-    holds: Wait, writer: LeaseWriter, inventory: Planned, switched: tuple[Node, ...]
+    holds: Wait, writer: LeaseWriter, inventory: Inventory, switched: tuple[Node, ...]
 ) -> None:
     address_by_node = {node.name: str(node.address) for node in inventory.controlplanes}
     alive = [node.name for node in inventory.controlplanes if node not in switched]
@@ -164,7 +166,7 @@ def _list_refusing_servers(outcomes: Mapping[str, Outcome]) -> list[str]:
 
 @then("only that worker becomes NotReady in time")
 def only_this_one_is_not_ready(
-    eventually: Wait, api: Api, inventory: Planned, switched: tuple[Node, ...], timeouts: TimeoutsByName
+    eventually: Wait, api: Api, inventory: Inventory, switched: tuple[Node, ...], timeouts: TimeoutsByName
 ) -> None:
     expected_readiness = {node.name: node not in switched for node in inventory.nodes}
     with blaming_last_poll(

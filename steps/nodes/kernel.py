@@ -23,7 +23,7 @@ from clusterspec.probes.nodes import node
 from clusterspec.probes.nodes.node import ClockOffset, Interface
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("nodes/kernel.feature")
 
@@ -41,7 +41,7 @@ Setting = tuple[str, str]
     target_fixture="settings",
 )
 def pods_set_sysctls(
-    scratch: Scratch, inventory: Planned, pod_image: str, one: str, value: str, other: str, its_value: str
+    scratch: Scratch, inventory: Inventory, pod_image: str, one: str, value: str, other: str, its_value: str
 ) -> tuple[Setting, Setting]:
     """Start two pods per node: the first sets sysctl `one` to `value`, the second `other` to `its_value`."""
     nodes = [machine.name for machine in inventory.nodes]
@@ -72,7 +72,7 @@ def first_runs(
     eventually: Wait,
     api: Api,
     scratch: Scratch,
-    inventory: Planned,
+    inventory: Inventory,
     in_pod: GetPodVantage,
     settings: tuple[Setting, Setting],
 ) -> None:
@@ -116,7 +116,7 @@ def other_fails(
     eventually: Wait,
     api: Api,
     scratch: Scratch,
-    inventory: Planned,
+    inventory: Inventory,
     settings: tuple[Setting, Setting],
     reason: str,
 ) -> None:
@@ -139,7 +139,7 @@ def _get_phases(pods: Mapping[str, Pod]) -> dict[str, tuple[str, str]]:
 
 
 @then("every kubelet allows exactly the unsafe sysctls in the inventory")
-def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
+def sysctls_are_planned(api: Api, inventory: Inventory, record: Recorder) -> None:
     allowed = {machine.name: node.unsafe_sysctls(api, machine.name) for machine in inventory.nodes}
     planned = dict.fromkeys(allowed, frozenset(inventory.node.unsafe_sysctls))
     with blaming(SYSCTLS_DIFFER, first_mismatch_ref("Node", allowed, planned)):
@@ -149,7 +149,7 @@ def sysctls_are_planned(api: Api, inventory: Planned, record: Recorder) -> None:
 
 
 @then(parsers.parse("every node's clock is within {seconds:d} second of the operator's workstation"))
-def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -> None:
+def clocks_agree(eventually: Wait, inventory: Inventory, api: Api, seconds: int) -> None:
     # Slow responses make the measurement uncertain, so retry until the result is conclusive.
     with blaming(NONE_EXISTS, Ref("Node", "", "")):
         offsets = eventually(
@@ -165,7 +165,7 @@ def clocks_agree(eventually: Wait, inventory: Planned, api: Api, seconds: int) -
         )
 
 
-def _measure_offsets(inventory: Planned, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
+def _measure_offsets(inventory: Inventory, api: Api, seconds: int) -> Mapping[str, ClockOffset]:
     """Return each node's clock offset from the workstation.
 
     Raises CannotObserve if a measurement is too imprecise to tell whether the offset exceeds `seconds`.
@@ -186,7 +186,7 @@ def is_inconclusive(offset: ClockOffset, seconds: int) -> bool:
 
 
 @then("containerd, the kubelet and all other services run on every node")
-def services_run(inventory: Planned, services_on: ListNodeServices, record: Recorder) -> None:
+def services_run(inventory: Inventory, services_on: ListNodeServices, record: Recorder) -> None:
     services = record(
         "the nodes' services", {machine.name: services_on(machine.name) for machine in inventory.nodes}
     )
@@ -224,7 +224,7 @@ def _find_stopped_services(services: tuple[NodeService, ...], init_system: str) 
 
 
 @then("the interface of every node has only its IPv4 address in the inventory, besides the API VIP")
-def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) -> None:
+def one_address_a_node(inventory: Inventory, on_node: OnNode, record: Recorder) -> None:
     addresses = record(
         f"the IPv4 addresses of {inventory.node.interface}", _read_node_addresses(inventory, on_node)
     )
@@ -235,7 +235,7 @@ def one_address_a_node(inventory: Planned, on_node: OnNode, record: Recorder) ->
         )
 
 
-def _read_node_addresses(inventory: Planned, on_node: OnNode) -> dict[str, tuple[str, ...]]:
+def _read_node_addresses(inventory: Inventory, on_node: OnNode) -> dict[str, tuple[str, ...]]:
     node_interfaces = {
         machine.name: node.list_interfaces(on_node(machine.name)) for machine in inventory.nodes
     }

@@ -43,7 +43,7 @@ from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.nodes import node, skew, talos
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("nodes/nodes.feature")
@@ -60,18 +60,18 @@ TAINT = "node-role.kubernetes.io/control-plane=:NoSchedule"
 
 @then("exactly the nodes of the inventory exist and stay Ready")
 def stay_ready(
-    unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, holds: Wait, api: Api, inventory: Planned
+    unhealthy: RunHealthCheck, judged_objects: GetHealthSnapshot, holds: Wait, api: Api, inventory: Inventory
 ) -> None:
     planned = [node.name for node in inventory.nodes]
     no_findings((*unhealthy("nodes"), *compare_nodes_with_inventory(judged_objects(), planned)))
     _require_stable_readiness(holds, api, inventory, judged_objects())
 
 
-def _require_stable_readiness(holds: Wait, api: Api, inventory: Planned, snapshot: Snapshot) -> None:
+def _require_stable_readiness(holds: Wait, api: Api, inventory: Inventory, snapshot: Snapshot) -> None:
     """Require the non-optional nodes to stay Ready, because a flapping node may be Ready in a single snapshot."""
     required_nodes = [node.name for node in inventory.nodes if not is_optional_node(snapshot, node.name)]
-    # `patience` is the inventory's table of timeouts, and `hold` is how many seconds a condition must stay true.
-    if inventory.patience["stays_ready"].hold:
+    # `hold` is how many seconds a condition must stay true.
+    if inventory.timeouts["stays_ready"].hold:
         holds(
             lambda: [
                 Finding.of(NODE_UNHEALTHY, Ref("Node", "", node.name), node.reason, reason="NotReady")
@@ -103,7 +103,7 @@ def pods_say_their_names(greeters: EchoPods, in_pod: GetPodVantage, record: Reco
 
 
 @then("every node has the InternalIP in the inventory", target_fixture="addresses")
-def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Addresses:
+def planned_addresses(api: Api, inventory: Inventory, record: Recorder) -> Addresses:
     addresses = record(
         "the nodes' addresses", {node.name: node.ipv4 for node in present_nodes(api, inventory)}
     )
@@ -120,18 +120,18 @@ def planned_addresses(api: Api, inventory: Planned, record: Recorder) -> Address
     return addresses
 
 
-def _expect_all_nodes(inventory: Planned) -> dict[str, bool]:
+def _expect_all_nodes(inventory: Inventory) -> dict[str, bool]:
     """Map every inventory node to True, the expected result of a per-node check."""
     return {machine.name: True for machine in inventory.nodes}
 
 
-def _match_planned_addresses(addresses: Addresses, inventory: Planned) -> Mapping[str, bool]:
+def _match_planned_addresses(addresses: Addresses, inventory: Inventory) -> Mapping[str, bool]:
     planned = {machine.name: str(machine.address) for machine in inventory.nodes}
     return {name: planned.get(name) in node_addresses for name, node_addresses in addresses.items()}
 
 
 @then("on the reference platform, no node has a second IPv4 InternalIP")
-def no_second_address(addresses: Addresses, inventory: Planned) -> None:
+def no_second_address(addresses: Addresses, inventory: Inventory) -> None:
     if inventory.conventions:
         multihomed = {
             name: node_addresses for name, node_addresses in addresses.items() if len(node_addresses) > 1
@@ -141,7 +141,7 @@ def no_second_address(addresses: Addresses, inventory: Planned) -> None:
 
 
 @then("every node's interface has only its address in the inventory, and one of them also has the API VIP")
-def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record: Recorder) -> None:
+def planned_cards(eventually: Wait, inventory: Inventory, on_node: OnNode, record: Recorder) -> None:
     interface_addresses = record(
         "the addresses of the network cards", _read_interface_addresses(inventory, on_node)
     )
@@ -169,7 +169,7 @@ def planned_cards(eventually: Wait, inventory: Planned, on_node: OnNode, record:
         )
 
 
-def _read_interface_addresses(inventory: Planned, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
+def _read_interface_addresses(inventory: Inventory, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
     """Return the IPv4 addresses of each node's configured interface, or () if the interface is missing."""
     interfaces = {machine.name: node.list_interfaces(on_node(machine.name)) for machine in inventory.nodes}
     return {
@@ -181,7 +181,7 @@ def _read_interface_addresses(inventory: Planned, on_node: OnNode) -> Mapping[st
     }
 
 
-def _find_missing_addresses(interface_addresses: Addresses, inventory: Planned) -> list[str]:
+def _find_missing_addresses(interface_addresses: Addresses, inventory: Inventory) -> list[str]:
     return [
         machine.name
         for machine in inventory.nodes
@@ -198,7 +198,7 @@ def _locate_stray_address(extra_addresses: Mapping[str, set[str]], vip: str) -> 
 
 
 def _find_extra_addresses(
-    interface_addresses: Mapping[str, tuple[str, ...]], inventory: Planned
+    interface_addresses: Mapping[str, tuple[str, ...]], inventory: Inventory
 ) -> Mapping[str, set[str]]:
     """Return each node's addresses other than its inventory address, omitting nodes that have no others."""
     extra_addresses = {
@@ -209,7 +209,7 @@ def _find_extra_addresses(
 
 
 @then("only control-plane nodes have the control-plane role and its NoSchedule taint")
-def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
+def planned_roles(api: Api, inventory: Inventory, record: Recorder) -> None:
     nodes = record(
         "the nodes' roles and taints",
         {node.name: (node.roles, node.taints) for node in present_nodes(api, inventory)},
@@ -221,7 +221,7 @@ def planned_roles(api: Api, inventory: Planned, record: Recorder) -> None:
         )
 
 
-def _get_expected_roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, ...]]]:
+def _get_expected_roles(inventory: Inventory) -> dict[str, tuple[bool, tuple[str, ...]]]:
     """Return the expected (is a control-plane node, taints) pair for each node."""
     return {
         machine.name: (True, (TAINT,)) if machine in inventory.controlplanes else (False, ())
@@ -233,7 +233,7 @@ def _get_expected_roles(inventory: Planned) -> dict[str, tuple[bool, tuple[str, 
     "the API server runs the version in the inventory, and every kubelet is within the supported version skew",
     target_fixture="versions",
 )
-def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[str, str]:
+def planned_versions(api: Api, inventory: Inventory, record: Recorder) -> Mapping[str, str]:
     versions = record("the Kubernetes versions", _read_versions(api, inventory))
     with blaming(
         KUBERNETES_VERSION_DIFFERS,
@@ -252,7 +252,7 @@ def planned_versions(api: Api, inventory: Planned, record: Recorder) -> Mapping[
     return versions
 
 
-def _read_versions(api: Api, inventory: Planned) -> Mapping[str, str]:
+def _read_versions(api: Api, inventory: Inventory) -> Mapping[str, str]:
     server_version = str((api.get("the API's version", "/version") or {}).get("gitVersion"))
     return {
         API: server_version,
@@ -274,7 +274,7 @@ def _find_unsupported_versions(versions: Mapping[str, str]) -> Mapping[str, str]
 
 
 @then("on the reference platform, every kubelet also runs the version in the inventory")
-def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
+def no_version_skew(versions: Mapping[str, str], inventory: Inventory) -> None:
     if inventory.conventions:
         names = (API, *(machine.name for machine in inventory.nodes))
         planned = dict.fromkeys(names, inventory.cluster.kubernetes_version)
@@ -285,14 +285,16 @@ def no_version_skew(versions: Mapping[str, str], inventory: Planned) -> None:
 
 
 @then("all pod CIDRs are in the pod network, without overlap")
-def planned_pod_cidrs(api: Api, inventory: Planned, record: Recorder, some: RequireSome) -> None:
+def planned_pod_cidrs(api: Api, inventory: Inventory, record: Recorder, some: RequireSome) -> None:
     cidrs = some("node with a pod CIDR", _drop_unassigned(record("the pod CIDRs", read_pod_cidrs(api))))
     _require_cidrs_in_pod_network(cidrs, api, inventory)
     with blaming(POD_RANGE_DIFFERS, first_name_ref("Node", (name for (name, _), _ in _find_overlaps(cidrs)))):
         assert _find_overlaps(cidrs) == [], f"pod CIDRs overlap: {format_value(_find_overlaps(cidrs))}"
 
 
-def _require_cidrs_in_pod_network(cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: Planned) -> None:
+def _require_cidrs_in_pod_network(
+    cidrs: Mapping[str, tuple[str, ...]], api: Api, inventory: Inventory
+) -> None:
     inside = {
         node.name: _is_in_pod_network(cidrs.get(node.name, ()), inventory)
         for node in present_nodes(api, inventory)
@@ -309,7 +311,7 @@ def _drop_unassigned(cidrs: Mapping[str, tuple[str, ...]]) -> Mapping[str, tuple
     return {name: ranges for name, ranges in cidrs.items() if ranges}
 
 
-def _is_in_pod_network(cidrs: tuple[str, ...], inventory: Planned) -> bool:
+def _is_in_pod_network(cidrs: tuple[str, ...], inventory: Inventory) -> bool:
     """Return whether a node has pod CIDRs, and all are inside the pod network."""
     return bool(cidrs) and all(inventory.cluster.pod_network.supernet_of(IPv4Network(cidr)) for cidr in cidrs)
 
@@ -329,7 +331,7 @@ def nodes_report_no_problem(unhealthy: RunHealthCheck) -> None:
 
 
 @then("no worker has a label that excludes it from load balancing")
-def workers_announce_addresses(api: Api, inventory: Planned, record: Recorder) -> None:
+def workers_announce_addresses(api: Api, inventory: Inventory, record: Recorder) -> None:
     workers = {node.name for node in inventory.workers}
     worker_nodes = [
         node for node in record("the nodes", present_nodes(api, inventory)) if node.name in workers
@@ -348,7 +350,7 @@ def node_resolvers(
     at_node: GetNodeVantage,
     workstation: Vantage,
     talosconfig: Path | None,
-    inventory: Planned,
+    inventory: Inventory,
     acme: Acme,
     record: Recorder,
 ) -> Resolvers:
@@ -378,7 +380,7 @@ def nodes_resolve_public_names(node_resolvers: Resolvers) -> None:
 
 
 @then("every node has a resolver outside the cluster")
-def resolvers_are_outside(node_resolvers: Resolvers, inventory: Planned) -> None:
+def resolvers_are_outside(node_resolvers: Resolvers, inventory: Inventory) -> None:
     cluster_networks = inventory.own_networks
     dependent = [
         name

@@ -32,7 +32,7 @@ from clusterspec.probes.nodes.talos_health import API_UNREACHABLE, DIAGNOSTIC, N
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Node, Planned
+from clusterspec.target.inventory import Inventory, Node
 from clusterspec.target.inventory.talos import Talos
 
 scenarios("nodes/talos.feature")
@@ -80,13 +80,13 @@ class TalosNodes:
 
 @pytest.fixture
 def machines(
-    inventory: Planned, workstation: Vantage, talosconfig: Path | None, record: Recorder
+    inventory: Inventory, workstation: Vantage, talosconfig: Path | None, record: Recorder
 ) -> TalosNodes:
     return TalosNodes(inventory.nodes, workstation, talosconfig, record)
 
 
 @pytest.fixture
-def planned_image(inventory: Planned) -> Talos:
+def planned_image(inventory: Inventory) -> Talos:
     """The inventory's [talos] table, with the expected version and system extensions."""
     return cast("Talos", inventory.talos)  # these scenarios run only if [talos] is set
 
@@ -111,7 +111,7 @@ def _check_reachable(node: Node, version: str | Unanswered) -> Iterator[Finding]
 
 @then('"talosctl health" passes for the nodes of the inventory')
 def own_checks_pass(
-    workstation: Vantage, talosconfig: Path | None, inventory: Planned, record: Recorder
+    workstation: Vantage, talosconfig: Path | None, inventory: Inventory, record: Recorder
 ) -> None:
     control_planes, workers = (
         [str(machine.address) for machine in role] for role in (inventory.controlplanes, inventory.workers)
@@ -251,7 +251,7 @@ class Rebooted:
 
 @when("the last worker is rebooted through Talos' API", target_fixture="rebooted")
 def reboot_worker(
-    api: Api, reboot_by_talos: Callable[[str], None], inventory: Planned, record: Recorder
+    api: Api, reboot_by_talos: Callable[[str], None], inventory: Inventory, record: Recorder
 ) -> Rebooted:
     before = _read_boot_state(api, inventory.workers[-1])
     reboot_by_talos(str(before.node.address))

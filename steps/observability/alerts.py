@@ -24,7 +24,7 @@ from clusterspec.probes.observability.deliveries import Followed, inbox
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.observability import WATCHDOG
 
 scenarios("observability/alerts.feature")
@@ -98,7 +98,7 @@ def receiver_is_told(settles: AwaitNoFindings, alert: Followed, state: str) -> N
 
 @then("the always-firing Watchdog alert is active in Alertmanager")
 def watchdog_is_active(
-    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, requires: RequirePrerequisite
+    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Inventory, requires: RequirePrerequisite
 ) -> None:
     name = inventory.alerts.watchdog
     requires(
@@ -201,7 +201,7 @@ def nothing_is_critical(
 
 
 @then("every silence names an alert or an object, and ends in time")
-def silences_are_narrow(settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned) -> None:
+def silences_are_narrow(settles: AwaitNoFindings, monitoring: Monitoring, inventory: Inventory) -> None:
     settles(
         lambda: alertmanager.check_silences(monitoring.alerts(), inventory.alerts.longest_silence),
         "no Alertmanager silence is too broad or lasts too long",

@@ -11,7 +11,7 @@ from clusterspec.journeys.shared.monitoring import (
     RequirePrerequisite,
 )
 from clusterspec.probes.observability import grafana
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.observability import NODE_DASHBOARDS
 
 scenarios("observability/grafana.feature")
@@ -28,7 +28,7 @@ def data_sources_are_healthy(settles: AwaitNoFindings, monitoring: Monitoring) -
 
 @then("every panel of the node dashboards has data for every node of the inventory")
 def dashboards_have_data(
-    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, requires: RequirePrerequisite
+    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Inventory, requires: RequirePrerequisite
 ) -> None:
     titles = inventory.dashboards.of_nodes
     requires(

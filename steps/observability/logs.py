@@ -28,14 +28,14 @@ from clusterspec.probes.observability import collection, flows, logs, retention,
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import format_duration
 from clusterspec.probes.observability.shipping import Labels, Pipeline, Printed
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.needs import explain_first_unmet
 
 scenarios("observability/logs.feature")
 
 
 @pytest.fixture
-def pipeline(monitoring: Monitoring, inventory: Planned, api: Api) -> Callable[[], Pipeline]:
+def pipeline(monitoring: Monitoring, inventory: Inventory, api: Api) -> Callable[[], Pipeline]:
     """Return a function that locates the running log store and its collector."""
     settings = inventory.logs
     labels = Labels(settings.namespace_label, settings.pod_label, settings.node_label)
@@ -80,22 +80,22 @@ def printers(
     return LoggingPods(api, scratch, pod_image, settles, pipeline)
 
 
-def _pick_one_node(inventory: Planned) -> list[str]:
+def _pick_one_node(inventory: Inventory) -> list[str]:
     return [node.name for node in inventory.workers or inventory.nodes][:1]
 
 
 @when(parsers.parse("a pod on every node prints {count:d} numbered lines"), target_fixture="printed")
-def every_node_prints(printers: LoggingPods, inventory: Planned, count: int) -> Printed:
+def every_node_prints(printers: LoggingPods, inventory: Inventory, count: int) -> Printed:
     return printers((node.name for node in inventory.nodes), shipping.numbered_lines_command(count))
 
 
 @when(parsers.parse("one pod prints {count:d} numbered lines at once"), target_fixture="printed")
-def one_pod_bursts(printers: LoggingPods, inventory: Planned, count: int) -> Printed:
+def one_pod_bursts(printers: LoggingPods, inventory: Inventory, count: int) -> Printed:
     return printers(_pick_one_node(inventory), shipping.numbered_lines_command(count))
 
 
 @when("a pod prints a stack trace and a line of 100 KB", target_fixture="printed")
-def one_pod_prints_long_lines(printers: LoggingPods, inventory: Planned) -> Printed:
+def one_pod_prints_long_lines(printers: LoggingPods, inventory: Inventory) -> Printed:
     return printers(_pick_one_node(inventory), shipping.TRACE_AND_LONG_LINE_COMMAND)
 
 
@@ -153,7 +153,7 @@ def lines_are_steady(
     pipeline: Callable[[], Pipeline],
     past: HistoryCache,
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     requires: RequirePrerequisite,
 ) -> None:
     label = inventory.logs.namespace_label
@@ -170,7 +170,7 @@ def lines_are_steady(
 @then(
     "the log store has the required retention setting, and lines as far back as its age and that retention allow"
 )
-def lines_are_kept(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], inventory: Planned) -> None:
+def lines_are_kept(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], inventory: Inventory) -> None:
     settings = inventory.logs
     settles(
         lambda: retention.check_log_retention(

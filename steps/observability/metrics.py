@@ -19,14 +19,14 @@ from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.observability import flows, prometheus, retention, rules, series, shipping
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import Failed, format_duration
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.observability import NODE_JOBS
 
 scenarios("observability/metrics.feature")
 
 
 @pytest.fixture
-def node_jobs(monitoring: Monitoring, inventory: Planned, requires: RequirePrerequisite) -> tuple[str, ...]:
+def node_jobs(monitoring: Monitoring, inventory: Inventory, requires: RequirePrerequisite) -> tuple[str, ...]:
     """The scrape jobs that must cover every node, taken from the inventory or detected in Prometheus."""
     jobs = inventory.metrics.node_jobs
     if jobs == NODE_JOBS and not inventory.conventions:
@@ -108,7 +108,7 @@ def samples_are_fresh(settles: AwaitNoFindings, monitoring: Monitoring) -> None:
 @then(
     "Prometheus has the required retention setting, and samples as far back as its age and that retention allow"
 )
-def samples_are_kept(settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned) -> None:
+def samples_are_kept(settles: AwaitNoFindings, monitoring: Monitoring, inventory: Inventory) -> None:
     required_retention = inventory.metrics.retention
     settles(
         lambda: retention.check_metrics_retention(monitoring.metrics(), required_retention, time.time()),

@@ -11,7 +11,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import usage
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("observability/metrics_server.feature")
 
@@ -20,7 +20,7 @@ METRICS_API = Ref("APIService", "", "v1beta1.metrics.k8s.io")
 
 @then('the Metrics API and "kubectl top nodes" list every node of the inventory')
 def nodes_have_metrics(
-    eventually: Wait, api: Api, workstation: Vantage, target: Target, inventory: Planned
+    eventually: Wait, api: Api, workstation: Vantage, target: Target, inventory: Inventory
 ) -> None:
     planned = sorted(node.name for node in inventory.nodes)
     with blaming(USAGE_NOT_REPORTED, METRICS_API):

@@ -13,13 +13,15 @@ from clusterspec.probes.observability import traces
 from clusterspec.probes.observability.servers import Backend
 from clusterspec.probes.observability.traces import Trace
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("observability/traces.feature")
 
 
 @when("a pod sends a trace of three spans by OTLP", target_fixture="sent_trace")
-def pod_sends_trace(settles: AwaitNoFindings, api: Api, inventory: Planned, pod_on: GetNodeVantage) -> Trace:
+def pod_sends_trace(
+    settles: AwaitNoFindings, api: Api, inventory: Inventory, pod_on: GetNodeVantage
+) -> Trace:
     pod, trace = pod_on((inventory.workers or inventory.nodes)[0].name), Trace.new()
     settles(
         lambda: _send_trace(api, inventory, pod, trace),
@@ -29,7 +31,7 @@ def pod_sends_trace(settles: AwaitNoFindings, api: Api, inventory: Planned, pod_
     return trace
 
 
-def _send_trace(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Iterator[Finding]:
+def _send_trace(api: Api, inventory: Inventory, pod: Vantage, trace: Trace) -> Iterator[Finding]:
     service, port = inventory.traces.collector, inventory.traces.collector_port
     # Look up the collector first, so that a missing collector is reported as such.
     Backend(api, service, port).found()
@@ -39,7 +41,7 @@ def _send_trace(api: Api, inventory: Planned, pod: Vantage, trace: Trace) -> Ite
 
 @then("the trace store has each span with its parent, name, duration and attribute")
 def trace_is_whole(
-    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Planned, sent_trace: Trace
+    settles: AwaitNoFindings, monitoring: Monitoring, inventory: Inventory, sent_trace: Trace
 ) -> None:
     settles(
         lambda: traces.check_stored_trace(inventory.traces.kind, monitoring.traces(), sent_trace),

@@ -19,7 +19,7 @@ from clusterspec.probes.oidc.signin import Callback, Denied
 from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("planned/activitywatch.feature")
 
@@ -46,11 +46,11 @@ class Event:
         return isinstance(page, Page) and self.text in page.text
 
 
-def _get_site_ref(inventory: Planned) -> Ref:
+def _get_site_ref(inventory: Inventory) -> Ref:
     return Ref("Host", "", host_of(inventory, _PRODUCT))
 
 
-def _open_site(user: LoginSession, inventory: Planned) -> Page | NetworkFailure:
+def _open_site(user: LoginSession, inventory: Inventory) -> Page | NetworkFailure:
     """Open ActivityWatch and follow redirects until one points to the identity provider."""
     provider = f"https://{inventory.host_of('identity')}/"
     return user.follow(
@@ -58,7 +58,7 @@ def _open_site(user: LoginSession, inventory: Planned) -> Page | NetworkFailure:
     )
 
 
-def _sign_in(user: LoginSession, inventory: Planned, people: SsoUsers) -> Page | Denied | NetworkFailure:
+def _sign_in(user: LoginSession, inventory: Inventory, people: SsoUsers) -> Page | Denied | NetworkFailure:
     """Sign in and return the resulting page. If no login is required, the scenario's last step reports that."""
     page = _open_site(user, inventory)
     if not isinstance(page, Page) or not page.location:
@@ -71,12 +71,12 @@ def _sign_in(user: LoginSession, inventory: Planned, people: SsoUsers) -> Page |
 
 
 @given("a user on the public internet", target_fixture="user")
-def user_outside(inventory: Planned, internet: Vantage) -> LoginSession:
+def user_outside(inventory: Inventory, internet: Vantage) -> LoginSession:
     return LoginSession(internet, inventory.public_roots)
 
 
 @when("the user signs in to ActivityWatch")
-def signs_in(inventory: Planned, people: SsoUsers, record: Recorder, user: LoginSession) -> None:
+def signs_in(inventory: Inventory, people: SsoUsers, record: Recorder, user: LoginSession) -> None:
     page = record("the page after the login", _sign_in(user, inventory, people), user.vantage)
     with blaming(LOGIN_NOT_COMPLETED, _get_site_ref(inventory)):
         assert isinstance(page, Page) and page.status == HTTPStatus.OK, (  # noqa: PT018 - one check
@@ -85,7 +85,7 @@ def signs_in(inventory: Planned, people: SsoUsers, record: Recorder, user: Login
 
 
 @when("the user stores an event", target_fixture="event")
-def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: LoginSession) -> Event:
+def stores_event(inventory: Inventory, record: Recorder, buckets: Buckets, user: LoginSession) -> Event:
     url, answer = buckets.make(user, _get_site_ref(inventory).name, text := secrets.token_hex(16))
     record("the answer to the event", answer, user.vantage)
     return Event(url, text)
@@ -93,7 +93,7 @@ def stores_event(inventory: Planned, record: Recorder, buckets: Buckets, user: L
 
 @then("the user reads it back")
 def reads_back(
-    inventory: Planned, internet: Vantage, record: Recorder, user: LoginSession, event: Event
+    inventory: Inventory, internet: Vantage, record: Recorder, user: LoginSession, event: Event
 ) -> None:
     page = record("the events", user.get(event.url), internet)
     with blaming(DATA_NOT_STORED, _get_site_ref(inventory)):
@@ -101,7 +101,7 @@ def reads_back(
 
 
 @then("an anonymous client cannot read the event")
-def stranger_is_refused(inventory: Planned, internet: Vantage, record: Recorder, event: Event) -> None:
+def stranger_is_refused(inventory: Inventory, internet: Vantage, record: Recorder, event: Event) -> None:
     page = record(
         "the events, without a login", LoginSession(internet, inventory.public_roots).get(event.url), internet
     )

@@ -16,7 +16,7 @@ from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("planned/bazel_cache.feature")
 
@@ -45,7 +45,7 @@ class Cache(Protocol):
 
 
 @pytest.fixture
-def remote_cache(inventory: Planned, cache_at: Callable[[str], Cache]) -> Cache:
+def remote_cache(inventory: Inventory, cache_at: Callable[[str], Cache]) -> Cache:
     return cache_at(host_of(inventory, "Bazel Remote Cache"))
 
 

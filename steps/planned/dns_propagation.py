@@ -25,7 +25,7 @@ from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("planned/dns_propagation.feature")
 
@@ -47,7 +47,7 @@ CreateHostname = Callable[[str, str, float], NewHostname]
 
 
 @pytest.fixture
-def create_name(scratch: Scratch, inventory: Planned) -> CreateHostname:
+def create_name(scratch: Scratch, inventory: Inventory) -> CreateHostname:
     """Return a function that creates an Ingress with a unique host: ``create_name(zone, server, refresh)``."""
 
     def create(zone: str, server: str, refresh: float) -> NewHostname:
@@ -59,7 +59,7 @@ def create_name(scratch: Scratch, inventory: Planned) -> CreateHostname:
 
 
 @given("the public internet does not reach the API of the VPS' name server")
-def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> None:
+def api_is_private(internet: Vantage, inventory: Inventory, record: Recorder) -> None:
     address = inventory.address_of("vps")
     outcome = record("the API of the VPS' name server", tcp.connect(internet, address, API_PORT), internet)
     with blaming(NOT_YET_BUILT, Ref("Host", "", address)):
@@ -69,14 +69,14 @@ def api_is_private(internet: Vantage, inventory: Planned, record: Recorder) -> N
 
 
 @when("an Ingress is created in the zone that is updated directly at the VPS", target_fixture="new_name")
-def name_at_vps(create_name: CreateHostname, inventory: Planned) -> NewHostname:
+def name_at_vps(create_name: CreateHostname, inventory: Inventory) -> NewHostname:
     return create_name(str(inventory.dns.direct_zone), inventory.address_of("vps"), 0.0)
 
 
 @when(
     "an Ingress is created in the zone that is hosted at the parent's DNS provider", target_fixture="new_name"
 )
-def name_at_provider(create_name: CreateHostname, inventory: Planned) -> NewHostname:
+def name_at_provider(create_name: CreateHostname, inventory: Inventory) -> NewHostname:
     return create_name(str(inventory.dns.hosted_zone), str(inventory.dns.parent_server), 0.0)
 
 
@@ -85,7 +85,7 @@ def name_at_provider(create_name: CreateHostname, inventory: Planned) -> NewHost
     target_fixture="new_name",
 )
 def name_by_refresh(
-    create_name: CreateHostname, internet: Vantage, inventory: Planned, record: Recorder, most: int
+    create_name: CreateHostname, internet: Vantage, inventory: Inventory, record: Recorder, most: int
 ) -> NewHostname:
     """Create the Ingress after checking that the zone's refresh interval is at most `most` minutes."""
     zone, vps = str(inventory.dns.short_refresh_zone), inventory.address_of("vps")
@@ -111,7 +111,7 @@ def _require_short_refresh(
 
 @then("a public resolver returns the VPS' address for its hostname in time")
 def name_is_public(
-    eventually: Wait, internet: Vantage, inventory: Planned, timeouts: TimeoutsByName, new_name: NewHostname
+    eventually: Wait, internet: Vantage, inventory: Inventory, timeouts: TimeoutsByName, new_name: NewHostname
 ) -> None:
     vps, lag = (
         inventory.address_of("vps"),

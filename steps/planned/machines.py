@@ -21,7 +21,7 @@ from clusterspec.probes import kubernetes, planned
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.nodes import runtimes
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import LeftOut, Planned
+from clusterspec.target.inventory import Inventory, LeftOut
 from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("planned/machines.feature")
@@ -70,7 +70,7 @@ def other_kernel(
 
 
 @pytest.fixture
-def disks(workstation: Vantage, inventory: Planned) -> Disks:
+def disks(workstation: Vantage, inventory: Inventory) -> Disks:
     """Return a function that lists the hypervisor's volumes by running a command from the inventory.
 
     The command is `storage.list_volumes`, or else the one in `rebuild.residue` that lists volumes left over after a

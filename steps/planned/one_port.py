@@ -19,7 +19,7 @@ from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("planned/one_port.feature")
 
@@ -36,7 +36,7 @@ def runs_headscale(vps: Vantage, record: Recorder) -> None:
 
 
 @then("Headscale answers on port 443 of the VPS, at one of the VPS' own hostnames")
-def headscale_answers(internet: Vantage, inventory: Planned, record: Recorder) -> None:
+def headscale_answers(internet: Vantage, inventory: Inventory, record: Recorder) -> None:
     address = inventory.address_of("vps")
     responses = record(
         f"{_PUBLIC_KEY_PATH} of each name",
@@ -59,7 +59,7 @@ def _request_keys(internet: Vantage, address: str, sites: Iterable[str]) -> dict
 
 
 @then("the test website answers the public internet on the same port")
-def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: Recorder) -> None:
+def website_answers(internet: Vantage, inventory: Inventory, acme: Acme, record: Recorder) -> None:
     host, at_vps = inventory.host_of("test-app"), Pinned(internet, inventory.address_of("vps"))
     answer = record(f"https://{host}", request_https(at_vps, host, acme.chosen.roots), internet)
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
@@ -69,7 +69,7 @@ def website_answers(internet: Vantage, inventory: Planned, acme: Acme, record: R
 
 
 @then("no other port of the VPS offers TLS to the public internet")
-def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Recorder) -> None:
+def one_tls_port(vps: Vantage, internet: Vantage, inventory: Inventory, record: Recorder) -> None:
     handshakes = _try_other_ports(
         internet, inventory, record("the listening ports", listening.ports(vps), vps)
     )
@@ -82,7 +82,7 @@ def one_tls_port(vps: Vantage, internet: Vantage, inventory: Planned, record: Re
         assert not tls_endpoints, f"TLS is offered at {', '.join(tls_endpoints)}"
 
 
-def _try_other_ports(internet: Vantage, inventory: Planned, ports: Iterable[int]) -> dict[str, object]:
+def _try_other_ports(internet: Vantage, inventory: Inventory, ports: Iterable[int]) -> dict[str, object]:
     address = inventory.address_of("vps")
     endpoints = ((port, site) for port in ports if port != PORT for site in inventory.vps.own_sites)
     return {

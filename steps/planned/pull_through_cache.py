@@ -24,7 +24,7 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import MAX_BULK_BYTES, fail_if_stalled
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import workload_images
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("planned/pull_through_cache.feature")
 
@@ -41,13 +41,13 @@ ImagesByPod = dict[str, Image]
     "one image from each of several upstream registries, which neither the cache nor a node has",
     target_fixture="images",
 )
-def unseen_images(inventory: Planned, api: Api, cache: RegistryCache, record: Recorder) -> list[Image]:
+def unseen_images(inventory: Inventory, api: Api, cache: RegistryCache, record: Recorder) -> list[Image]:
     with blaming(NOT_YET_BUILT, CLUSTER):
         assert len(inventory.registry.mirrored) > 1, "registry.mirrored names only one registry"
     return record("the images", _pick_uncached_images(inventory, api, cache))
 
 
-def _pick_uncached_images(inventory: Planned, api: Api, cache: RegistryCache) -> list[Image]:
+def _pick_uncached_images(inventory: Inventory, api: Api, cache: RegistryCache) -> list[Image]:
     """Pick an uncached image per registry from the end of the list, as a parallel scenario uses the first."""
     node_images = workload_images.list_node_images(api)
     candidates = [
@@ -88,7 +88,7 @@ def _is_ok(answer: Response | NetworkFailure) -> bool:
 
 
 @when(parsers.re("pods on (?P<where>the .+) use these images"), target_fixture="pullers")
-def pods_use_images(scratch: Scratch, inventory: Planned, images: list[Image], where: str) -> ImagesByPod:
+def pods_use_images(scratch: Scratch, inventory: Inventory, images: list[Image], where: str) -> ImagesByPod:
     pullers = {f"{where.split()[1]}-{number}": image for number, image in enumerate(images)}
     for name, image in pullers.items():
         scratch.apply(
@@ -127,7 +127,7 @@ def _is_ready(pods: tuple[Pod, ...]) -> bool:
 
 @when("the upstream registries are down")
 def upstreams_are_down(
-    breaking: ActiveFaults, inventory: Planned, at_node: GetNodeVantage, eventually: Wait
+    breaking: ActiveFaults, inventory: Inventory, at_node: GetNodeVantage, eventually: Wait
 ) -> None:
     breaking.inject(FAULT)
     node = at_node(inventory.workers[1].name)

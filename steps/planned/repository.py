@@ -25,7 +25,7 @@ from clusterspec.journeys.rules.planned import KEY_MADE_AGAIN, LINT_ISSUE, LINT_
 from clusterspec.journeys.shared.record import Recorder, require_any
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned, services
+from clusterspec.target.inventory import Inventory, services
 
 scenarios("planned/repository.feature")
 
@@ -37,7 +37,7 @@ Blocks = dict[str, tuple[str, ...]]
 
 
 @pytest.fixture
-def operator(workstation: Vantage, inventory: Planned) -> CheckoutTools:
+def operator(workstation: Vantage, inventory: Inventory) -> CheckoutTools:
     """A runner for the commands in the inventory's `[repository]` table, such as the Terraform plan."""
     return CheckoutTools(workstation, cast("services.Repository", inventory.repository))
 

@@ -33,7 +33,7 @@ from clusterspec.probes.secret_stores.origins import find_unmanaged_secrets
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.rotation import Rotation
 
 scenarios("planned/rotation.feature")
@@ -67,7 +67,7 @@ def no_generator(api: Api, record: Recorder, synced: tuple[ExternalSecret, ...])
     "they provide every Secret, except certificates, SealedSecrets and those from the bootstrap or an operator"
 )
 def no_secret_beside_vault(
-    api: Api, record: Recorder, inventory: Planned, synced: tuple[ExternalSecret, ...]
+    api: Api, record: Recorder, inventory: Inventory, synced: tuple[ExternalSecret, ...]
 ) -> None:
     exempt = _list_exempt_secrets(inventory, synced)
     unmanaged = record("the Secrets from other sources", find_unmanaged_secrets(api, exempt))
@@ -77,7 +77,7 @@ def no_secret_beside_vault(
         )
 
 
-def _list_exempt_secrets(inventory: Planned, synced: tuple[ExternalSecret, ...]) -> set[Ref]:
+def _list_exempt_secrets(inventory: Inventory, synced: tuple[ExternalSecret, ...]) -> set[Ref]:
     exempt = {Ref("Secret", secret.namespace, secret.target) for secret in synced}
     # Vault cannot hold the keys that unseal it.
     if vault := inventory.services.get("vault"):
@@ -146,7 +146,7 @@ class Application:
 
 
 @pytest.fixture
-def rotation(inventory: Planned) -> Rotation:
+def rotation(inventory: Inventory) -> Rotation:
     """The inventory's `[rotation]` settings."""
     return cast("Rotation", inventory.rotation)
 
@@ -168,7 +168,7 @@ def database(api: Api, in_pod: GetPodVantage, copier: ExternalSecret) -> Databas
 
 
 @pytest.fixture
-def application(api: Api, at_node: GetNodeVantage, inventory: Planned, rotation: Rotation) -> Application:
+def application(api: Api, at_node: GetNodeVantage, inventory: Inventory, rotation: Rotation) -> Application:
     """The application that uses this database."""
     namespace, _, name = rotation.application.partition("/")
     node = at_node(inventory.workers[0].name)

@@ -16,14 +16,14 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import pages
 from clusterspec.probes.web.pages import Page
 from clusterspec.probes.workloads.products import Running
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("planned/services.feature")
 
 
 @then(parsers.parse("inside its pod {service} returns a response that identifies the product"))
 def service_answers(
-    api: Api, inventory: Planned, record: Recorder, running: tuple[Running, ...], service: str
+    api: Api, inventory: Inventory, record: Recorder, running: tuple[Running, ...], service: str
 ) -> None:
     # Background worker pods use the same image but serve no HTTP port.
     pod = next((candidate for candidate in running if candidate.container(service).port), running[0])
@@ -35,14 +35,16 @@ def service_answers(
         assert isinstance(answer, Answered) and answer.itself, f"{service}: {answer}"  # noqa: PT018 - one check
 
 
-def _query_application(api: Api, inventory: Planned, pod: Running, service: str) -> Answered | NetworkFailure:
+def _query_application(
+    api: Api, inventory: Inventory, pod: Running, service: str
+) -> Answered | NetworkFailure:
     loopback, port = planned.forward_to_product(api, pod, service)
     return planned.probe_product(loopback, host_of(inventory, service), service, None, port=port)
 
 
 @then(parsers.parse("from the public internet a login to {service} leads to the identity provider"))
 def login_leads_to_provider(
-    internet: Vantage, inventory: Planned, acme: Acme, record: Recorder, service: str
+    internet: Vantage, inventory: Inventory, acme: Acme, record: Recorder, service: str
 ) -> None:
     path = planned.SSO_LOGIN_PATHS.get(service, "/").format(provider=inventory.identity.kind)
     page = pages.visit(

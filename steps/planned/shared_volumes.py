@@ -15,7 +15,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.storage import StorageClass
 from clusterspec.probes.kubernetes import Api, Pod
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("planned/shared_volumes.feature")
@@ -27,14 +27,14 @@ _ADVICE = "Install an NFS provisioner, or set storage.shared_class_name to a Sto
 
 
 @given("a StorageClass for shared volumes", target_fixture="storage_class")
-def sharing_class(api: Api, inventory: Planned, record: Recorder) -> StorageClass:
+def sharing_class(api: Api, inventory: Inventory, record: Recorder) -> StorageClass:
     classes = _find_shared_classes(record("the StorageClasses", storage.list_storage_classes(api)), inventory)
     with blaming(NONE_EXISTS, Ref("StorageClass", "", ""), _ADVICE):
         assert classes, "there is no StorageClass for shared volumes"
     return classes[0]
 
 
-def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Planned) -> list[StorageClass]:
+def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Inventory) -> list[StorageClass]:
     settings = to_plain_inventory(inventory).storage
     if class_name := settings and settings.shared_class_name:
         return [storage_class for storage_class in classes if storage_class.name == class_name]
@@ -49,7 +49,7 @@ def _find_shared_classes(classes: tuple[StorageClass, ...], inventory: Planned) 
 def pods_mount_volume(
     scratch: Scratch,
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     eventually: Wait,
     pod_image: str,
     storage_class: StorageClass,

@@ -20,7 +20,7 @@ from clusterspec.journeys.wiring import GetNodeVantage, GetPodVantage, Wait
 from clusterspec.probes.network.egress import Egress, probe_egress
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.workloads.products import Running
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("planned/torrents.feature")
 
@@ -102,7 +102,7 @@ def download_completes(eventually: Wait, running: tuple[Running, ...], swarm: Sw
 
 @then("neither the tracker nor the seed has seen the public IP address that other pods use")
 def home_is_hidden(
-    inventory: Planned,
+    inventory: Inventory,
     pod_on: GetNodeVantage,
     record: Recorder,
     running: tuple[Running, ...],
@@ -121,7 +121,7 @@ def home_is_hidden(
 
 @pytest.fixture
 def leaving(
-    inventory: Planned, in_pod: GetPodVantage, record: Recorder, running: tuple[Running, ...], swarm: Swarm
+    inventory: Inventory, in_pod: GetPodVantage, record: Recorder, running: tuple[Running, ...], swarm: Swarm
 ) -> ProbeEgress:
     """Return a function that tests qBittorrent's egress. Its argument names the interface that is down, if any."""
     container, name = _get_container(in_pod, running[0]), host_of(inventory, _PRODUCT)

@@ -15,7 +15,7 @@ from clusterspec.probes import kubernetes, planned
 from clusterspec.probes.kubernetes import Api, Service
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("planned/tracing.feature")
 
@@ -38,7 +38,7 @@ def _find_services_by_port(api: Api, port: int) -> list[Service]:
 
 @when("a pod sends it a span", target_fixture="reply")
 def pod_sends_span(
-    start_greeters: StartEchoPods, inventory: Planned, in_pod: GetPodVantage, collector: Service
+    start_greeters: StartEchoPods, inventory: Inventory, in_pod: GetPodVantage, collector: Service
 ) -> Response | NetworkFailure:
     node = inventory.workers[0].name
     pod = start_greeters([node]).pods[node]

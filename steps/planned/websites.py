@@ -25,7 +25,7 @@ from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("planned/websites.feature")
 
@@ -35,7 +35,7 @@ _FOLDER = "clusterspec-application"
 
 @then("the public internet gets the ingress controller's certificate for the parent domain")
 def own_website_is_in_cluster(
-    workstation: Vantage, internet: Vantage, inventory: Planned, acme: Acme, record: Recorder
+    workstation: Vantage, internet: Vantage, inventory: Inventory, acme: Acme, record: Recorder
 ) -> None:
     host, roots = inventory.dns.parent, acme.chosen.roots
     handshakes = {
@@ -55,13 +55,13 @@ def _is_same_certificate(inside: object, outside: object) -> bool:
 
 
 @when("a commit adds an HTML comment to the website's front page", target_fixture="comment")
-def comment_is_committed(inventory: Planned, edit_file: EditFile, scratch: Scratch) -> Iterator[str]:
+def comment_is_committed(inventory: Inventory, edit_file: EditFile, scratch: Scratch) -> Iterator[str]:
     _replace_test_comment(comment := f"<!-- clusterspec {scratch.host_label} -->\n", inventory, edit_file)
     yield comment.strip()
     _replace_test_comment("", inventory, edit_file)
 
 
-def _replace_test_comment(text: str, inventory: Planned, edit_file: EditFile) -> None:
+def _replace_test_comment(text: str, inventory: Inventory, edit_file: EditFile) -> None:
     """Append text to the page after removing all test comments, including any left by a killed run."""
     location = str(inventory.gitops.website_branch), inventory.gitops.website_page
     edit_file(*location, lambda page: _COMMENT.sub("", page) + text)
@@ -69,7 +69,7 @@ def _replace_test_comment(text: str, inventory: Planned, edit_file: EditFile) ->
 
 @then("the public internet gets the page with that comment in time")
 def page_has_comment(
-    eventually: Wait, internet: Vantage, inventory: Planned, acme: Acme, comment: str
+    eventually: Wait, internet: Vantage, inventory: Inventory, acme: Acme, comment: str
 ) -> None:
     host = inventory.dns.parent
     with blaming(UNEXPECTED_ANSWER, Ref("Host", "", host)):
@@ -102,7 +102,7 @@ def _render_kustomization(*lines: str) -> dict[str, str]:
 @given("an application in Git that has a Service and no Ingress", target_fixture="application")
 def application_in_git(
     read_folder: ReadFolder,
-    inventory: Planned,
+    inventory: Inventory,
     own_flux: ScratchFlux,
     git_branch: GitBranch,
     start_greeters: StartEchoPods,
@@ -113,7 +113,7 @@ def application_in_git(
 
 
 def _read_https_component(
-    read_folder: ReadFolder, inventory: Planned, own_flux: ScratchFlux
+    read_folder: ReadFolder, inventory: Inventory, own_flux: ScratchFlux
 ) -> Mapping[str, str]:
     component = str(inventory.gitops.https_component)
     files = read_folder(own_flux.platform.branch, component)
@@ -122,7 +122,11 @@ def _read_https_component(
 
 
 def _deploy_application(
-    component: Mapping[str, str], label: str, inventory: Planned, own_flux: ScratchFlux, git_branch: GitBranch
+    component: Mapping[str, str],
+    label: str,
+    inventory: Inventory,
+    own_flux: ScratchFlux,
+    git_branch: GitBranch,
 ) -> Application:
     """Commit the component's files and a Service that selects `app=<label>`, and have Flux apply the Service."""
     name = f"line-{own_flux.scratch.host_label}"
@@ -136,7 +140,7 @@ def _deploy_application(
 
 
 @when("a commit adds the platform's HTTPS component to the application's kustomization, in one line")
-def line_is_committed(inventory: Planned, git_branch: GitBranch, application: Application) -> None:
+def line_is_committed(inventory: Inventory, git_branch: GitBranch, application: Application) -> None:
     git_branch.push(
         {**application.files, **_render_kustomization(f"components: [../{inventory.gitops.https_component}]")}
     )
@@ -146,7 +150,7 @@ def line_is_committed(inventory: Planned, git_branch: GitBranch, application: Ap
 def application_is_public(
     eventually: Wait,
     internet: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     acme: Acme,
     timeouts: TimeoutsByName,
     application: Application,

@@ -20,7 +20,7 @@ from clusterspec.probes.cluster import backups
 from clusterspec.probes.cluster.backups import CronJob, Snapshot
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.target.inventory import LeftOut, Planned
+from clusterspec.target.inventory import Inventory, LeftOut
 from clusterspec.target.inventory.services import ASSUMED_BACKUPS
 
 scenarios("platform/backups.feature")
@@ -44,13 +44,13 @@ class CronJobName(NamedTuple):
 
 
 @given(parsers.parse("the CronJob that takes snapshots of {store}"), target_fixture="job")
-def cron_job_of(api: Api, inventory: Planned, store: str) -> CronJobName:
+def cron_job_of(api: Api, inventory: Inventory, store: str) -> CronJobName:
     job = CronJobName(*inventory.backups.job(store.lower()))
     _require_configured(api, inventory, store.lower(), job)
     return job
 
 
-def _require_configured(api: Api, inventory: Planned, store: str, job: CronJobName) -> None:
+def _require_configured(api: Api, inventory: Inventory, store: str, job: CronJobName) -> None:
     """Mark the scenario unsupported, by raising LeftOut, if a CronJob that the user never configured is missing.
 
     The default CronJob names come from the reference platform, and other clusters need not use them.

@@ -32,7 +32,7 @@ from clusterspec.probes.oidc import codes
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
 from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("platform/cold_start.feature")
 
@@ -98,7 +98,7 @@ def router_off(router: Router) -> None:
 
 @when("all nodes lose power, and it returns", target_fixture="cold")
 def power_is_cut(
-    api: Api, power: Outages, inventory: Planned, at_node: GetNodeVantage, acme: Acme, record: Recorder
+    api: Api, power: Outages, inventory: Inventory, at_node: GetNodeVantage, acme: Acme, record: Recorder
 ) -> ColdStart:
     record(
         "the resolvers before the power cut",
@@ -139,7 +139,7 @@ def router_on(router: Router, cold: ColdStart, record: Recorder) -> None:
 def user_signs_in(
     cold: ColdStart,
     relying_party: GetSsoApplication,
-    inventory: Planned,
+    inventory: Inventory,
     person: SsoUser,
     eventually: Wait,
     record: Recorder,

@@ -12,20 +12,20 @@ from clusterspec.journeys.subjects import CLUSTER, first_name_ref
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import dependencies
 from clusterspec.probes.workloads.dependencies import Needs
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("platform/dependencies.feature")
 
 
 @given("the Secrets that each workload needs to start, and their sources", target_fixture="needs")
-def start_dependencies(api: Api, inventory: Planned, record: Recorder) -> Needs:
+def start_dependencies(api: Api, inventory: Inventory, record: Recorder) -> Needs:
     namespaces = {name: service.namespace for name, service in inventory.services.items()}
     return record("the dependencies", dependencies.build_graph(api, namespaces))
 
 
 @then("every application with single sign-on depends on Vault")
 def applications_need_vault(
-    needs: Needs, inventory: Planned, namespaces_of: NamespacesOf, record: Recorder
+    needs: Needs, inventory: Inventory, namespaces_of: NamespacesOf, record: Recorder
 ) -> None:
     """Each application receives its OIDC client secret from Vault when it starts."""
     vault, applications = namespaces_of("vault"), namespaces_of(*inventory.relying_parties.keys() - {"vault"})

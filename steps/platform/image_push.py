@@ -13,7 +13,7 @@ from clusterspec.journeys.shared.record import Recorder, nothing_found
 from clusterspec.journeys.wiring import Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("platform/image_push.feature")
 
@@ -23,7 +23,7 @@ scenarios("platform/image_push.feature")
     target_fixture="reference",
 )
 def image_is_pushed(
-    push_image: Callable[[int, str], str], api: Api, inventory: Planned, record: Recorder, megabytes: int
+    push_image: Callable[[int, str], str], api: Api, inventory: Inventory, record: Recorder, megabytes: int
 ) -> str:
     name = inventory.workers[0].name
     node = get_mapping(api.get(f"the node {name}", f"/api/v1/nodes/{name}") or {}, "status", "nodeInfo")
@@ -31,7 +31,7 @@ def image_is_pushed(
 
 
 @then("a worker pulls that image by its digest")
-def worker_pulls(scratch: Scratch, api: Api, inventory: Planned, eventually: Wait, reference: str) -> None:
+def worker_pulls(scratch: Scratch, api: Api, inventory: Inventory, eventually: Wait, reference: str) -> None:
     node = inventory.workers[0].name
     scratch.apply("pull_only.yaml", name=PULL_POD_NAME, node=node, image=reference)
     eventually(

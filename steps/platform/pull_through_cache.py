@@ -17,7 +17,7 @@ from clusterspec.journeys.wiring import GetNodeVantage, Wait
 from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("platform/pull_through_cache.feature")
 
@@ -37,7 +37,7 @@ def cache_has_image(eventually: Wait, cache: RegistryCache, image: Image) -> Non
 
 
 @then("every node has a mirror for each mirrored registry in the inventory", target_fixture="found")
-def nodes_have_mirrors(inventory: Planned, at_node: GetNodeVantage, record: Recorder) -> Mirrors:
+def nodes_have_mirrors(inventory: Inventory, at_node: GetNodeVantage, record: Recorder) -> Mirrors:
     node_mirrors = record(
         "the mirrors",
         {node.name: mirrors.read_registry_mirrors(at_node(node.name)) for node in inventory.nodes},
@@ -51,18 +51,18 @@ def nodes_have_mirrors(inventory: Planned, at_node: GetNodeVantage, record: Reco
     return node_mirrors
 
 
-def _find_nodes_without_mirrors(node_mirrors: Mirrors, inventory: Planned) -> list[str]:
+def _find_nodes_without_mirrors(node_mirrors: Mirrors, inventory: Inventory) -> list[str]:
     return [node for node in node_mirrors if _find_missing_mirrors(node_mirrors[node], inventory)]
 
 
-def _find_missing_mirrors(configured: tuple[Mirror, ...], inventory: Planned) -> set[str]:
+def _find_missing_mirrors(configured: tuple[Mirror, ...], inventory: Inventory) -> set[str]:
     return {*require_any("planned mirror", inventory.registry.mirrored)} - {
         mirror.registry for mirror in configured
     }
 
 
 @then("each mirror tries the cache first and the upstream registry last")
-def mirrors_fall_back(found: Mirrors, inventory: Planned) -> None:
+def mirrors_fall_back(found: Mirrors, inventory: Inventory) -> None:
     cache = inventory.host_of("registry")
     misordered = [
         (node, mirror)

@@ -34,7 +34,7 @@ from clusterspec.probes.cluster import snapshots
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.views import to_plain_inventory
 
 scenarios("risks/capacity.feature")
@@ -43,7 +43,7 @@ CheckExpiries = Callable[[Iterable[Expiry]], list[Finding]]
 
 
 @pytest.fixture
-def running_out(inventory: Planned, remembered: ScenarioStateStore, attach: Attach) -> CheckCapacity:
+def running_out(inventory: Inventory, remembered: ScenarioStateStore, attach: Attach) -> CheckCapacity:
     """Return a function that adds usage levels to the history and reports resources that are running out.
 
     If several levels have the same name, the fullest one counts.
@@ -62,7 +62,7 @@ def running_out(inventory: Planned, remembered: ScenarioStateStore, attach: Atta
 
 
 @pytest.fixture
-def ending(inventory: Planned, record: Recorder) -> CheckExpiries:
+def ending(inventory: Inventory, record: Recorder) -> CheckExpiries:
     """Return a function that records the nearest expiry dates and reports everything that expires too soon."""
 
     def check_expiries(expiries: Iterable[Expiry]) -> list[Finding]:
@@ -120,7 +120,7 @@ def _drop_reported(findings: Iterable[Finding], snapshot: Snapshot) -> list[Find
 def addresses_are_left(
     unhealthy: RunHealthCheck,
     judged_objects: GetHealthSnapshot,
-    inventory: Planned,
+    inventory: Inventory,
     running_out: CheckCapacity,
 ) -> None:
     health_findings, snapshot, cluster = (
@@ -135,7 +135,7 @@ def addresses_are_left(
 @then("no etcd member is about to reach its database size quota")
 def etcd_has_space(
     workstation: Vantage,
-    inventory: Planned,
+    inventory: Inventory,
     etcd_certificates: etcd.EtcdCredentials,
     running_out: CheckCapacity,
     unaccepted: DropAccepted,
@@ -147,13 +147,13 @@ def etcd_has_space(
 @then(
     "every certificate, kubeconfig and JWT in a Secret or ConfigMap stays valid for the number of days in the inventory"
 )
-def stored_credentials_last(api: Api, inventory: Planned, some: RequireSome, ending: CheckExpiries) -> None:
+def stored_credentials_last(api: Api, inventory: Inventory, some: RequireSome, ending: CheckExpiries) -> None:
     objects = snapshots.take_snapshot(api, *credentials.KINDS)
     window, rotated = timedelta(days=inventory.cluster.days_left), _find_operator_rotated(objects, inventory)
     no_findings(ending(some("certificate", list(credentials.list_object_expiries(objects, window, rotated)))))
 
 
-def _find_operator_rotated(objects: Objects, inventory: Planned) -> set[str]:
+def _find_operator_rotated(objects: Objects, inventory: Inventory) -> set[str]:
     """Return the Secrets that a Kubernetes operator rotates automatically even though they have no ownerReference."""
     metadata_only = (
         {"apiVersion": "v1", "kind": "Secret", "metadata": secret["metadata"]}

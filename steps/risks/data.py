@@ -20,7 +20,7 @@ from clusterspec.probes.capacity.levels import Level
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.volumes import mounts, pools
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("risks/data.feature")
 
@@ -55,7 +55,7 @@ def _read_mounts(api: Api, at_node: GetNodeVantage, offline_nodes: OfflineNodes)
 
 @then("no LVM thin pool and no Longhorn disk is nearly full")
 def pools_have_room(
-    pool_levels: list[Level], inventory: Planned, record: Recorder, unaccepted: DropAccepted
+    pool_levels: list[Level], inventory: Inventory, record: Recorder, unaccepted: DropAccepted
 ) -> None:
     record("the pools", [*map(str, pool_levels)])
     no_findings(

@@ -17,14 +17,14 @@ from clusterspec.probes.strangers import providers, vault, visitor
 from clusterspec.probes.strangers.visitor import Visitor
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("risks/exposure.feature")
 
 
 @then("no application lets a visitor sign up, read its data, or sign in with a default password")
 def applications_are_closed(
-    inventory: Planned, internet: Vantage, products: AdminApis, record: Recorder, unaccepted: DropAccepted
+    inventory: Inventory, internet: Vantage, products: AdminApis, record: Recorder, unaccepted: DropAccepted
 ) -> None:
     hosts = {name: host_of(party.login_start) for name, party in inventory.relying_parties.items()}
     record("the applications", hosts, internet)
@@ -32,7 +32,7 @@ def applications_are_closed(
 
 
 def _check_applications(
-    hosts: dict[str, str], inventory: Planned, internet: Vantage, admin_apis: AdminApis
+    hosts: dict[str, str], inventory: Inventory, internet: Vantage, admin_apis: AdminApis
 ) -> list[Finding]:
     def check(name: str) -> Iterable[Finding]:
         ref, get_password = Ref("Application", "", name), partial(admin_apis.password_of, name)
@@ -53,7 +53,7 @@ def _collect_findings(check: Callable[[str], Iterable[Finding]], names: Iterable
 
 @then("the identity provider lets no visitor sign up, or sign in with a default password")
 def provider_is_closed(
-    inventory: Planned, internet: Vantage, products: AdminApis, unaccepted: DropAccepted
+    inventory: Inventory, internet: Vantage, products: AdminApis, unaccepted: DropAccepted
 ) -> None:
     identity = inventory.identity
     guest = Visitor(
@@ -74,7 +74,7 @@ def provider_is_closed(
 
 @then("no website shows a visitor its metrics, profiles, environment or Git folder")
 def internals_are_private(
-    inventory: Planned, internet: Vantage, record: Recorder, some: RequireSome, unaccepted: DropAccepted
+    inventory: Inventory, internet: Vantage, record: Recorder, some: RequireSome, unaccepted: DropAccepted
 ) -> None:
     hosts = some("website", sorted({service.host for service in inventory.services.values() if service.host}))
     no_findings(

@@ -34,7 +34,7 @@ from clusterspec.probes.recovery import changes, databases, images, renewal, uns
 from clusterspec.probes.recovery.templates import WORKLOAD_KINDS, Template, list_pod_templates
 from clusterspec.probes.secret_stores.vault_reader import open_reader
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.needs import explain_first_unmet
 
 scenarios("risks/restart.feature")
@@ -82,7 +82,7 @@ def pods_have_controllers(unhealthy: RunHealthCheck) -> None:
 
 @pytest.fixture
 def registries(
-    target: Target, inventory: Planned, workstation: Vantage, at_node: GetNodeVantage
+    target: Target, inventory: Inventory, workstation: Vantage, at_node: GetNodeVantage
 ) -> images.Registries:
     """Registry clients that query from the workstation and fall back to a node."""
     can_use_node = not explain_first_unmet(inventory, ["probe", "pod-nodes=1"])
@@ -96,7 +96,7 @@ def registries(
 
 @pytest.fixture
 def judged_pulls(
-    inventory: Planned, remembered: ScenarioStateStore, record: Recorder, some: RequireSome
+    inventory: Inventory, remembered: ScenarioStateStore, record: Recorder, some: RequireSome
 ) -> SelectPulls:
     """Return a function that selects which registry responses are evaluated.
 
@@ -129,7 +129,7 @@ def images_are_pullable(
     api: Api,
     next_pods: Templates,
     registries: images.Registries,
-    inventory: Planned,
+    inventory: Inventory,
     judged_pulls: SelectPulls,
 ) -> None:
     preloaded = inventory.cluster.preloaded_images
@@ -141,7 +141,7 @@ def moved_images_are_pullable(
     api: Api,
     next_pods: Templates,
     registries: images.Registries,
-    inventory: Planned,
+    inventory: Inventory,
     judged_pulls: SelectPulls,
 ) -> None:
     moved, preloaded = filter(_has_ready_pods, next_pods), inventory.cluster.preloaded_images
@@ -190,7 +190,7 @@ def passwords_open(
 def keys_unseal(
     administered_vault: VaultServers,
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     record: Recorder,
     unsupported: StopAsUnsupported,
     unaccepted: DropAccepted,
@@ -219,7 +219,7 @@ def _check_unseal_keys(api: Api, sealed: unseal.Sealed, namespace: str, name: st
 
 @pytest.fixture
 def surroundings(
-    target: Target, inventory: Planned, workstation: Vantage, at_node: GetNodeVantage, tmp_path: Path
+    target: Target, inventory: Inventory, workstation: Vantage, at_node: GetNodeVantage, tmp_path: Path
 ) -> renewal.Surroundings:
     """The clients and DNS lookup function that the certificate renewal checks use.
 

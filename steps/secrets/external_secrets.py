@@ -35,7 +35,7 @@ from clusterspec.probes.secret_stores import external_secrets, secrets, vault
 from clusterspec.probes.secret_stores.external_secrets import ExternalSecret, Source
 from clusterspec.probes.secret_stores.secrets import SecretDigests, SecretUse
 from clusterspec.probes.secret_stores.vault import KvSecret, VaultClient
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("secrets/external_secrets.feature")
 
@@ -93,7 +93,7 @@ def targets_exist(api: Api, record: Recorder) -> Targets:
 
 
 @then("on the reference platform, none of these Secrets has an empty value")
-def targets_are_complete(targets: Targets, inventory: Planned) -> None:
+def targets_are_complete(targets: Targets, inventory: Inventory) -> None:
     if inventory.conventions:
         incomplete = {name: str(target) for name, target in targets.items() if not _is_complete(target)}
         with blaming(SECRET_VALUE_EMPTY, subjects.first_name_ref("Secret", incomplete)):
@@ -150,7 +150,7 @@ def secrets_match_vault(api: Api, administered_vault: VaultServers, eventually: 
 
 
 @then("no Secret of a relying party was skipped because Vault changed after its last refresh")
-def relying_parties_are_compared(comparison: Comparison, inventory: Planned) -> None:
+def relying_parties_are_compared(comparison: Comparison, inventory: Inventory) -> None:
     parties = inventory.relying_parties.keys() & inventory.services.keys()
     skipped = comparison.skipped({inventory.services[name].namespace for name in parties})
     with blaming(SECRET_NOT_COMPARED, subjects.first_name_ref("Secret", skipped)):

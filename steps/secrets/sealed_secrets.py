@@ -26,7 +26,7 @@ from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores import sealed_secrets, secrets
 from clusterspec.probes.secret_stores.sealed_secrets import SealedSecret
 from clusterspec.probes.secret_stores.secrets import SecretDigests
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("secrets/sealed_secrets.feature")
 
@@ -57,7 +57,7 @@ def layer_00(credential: CredentialFile) -> bytes:
 
 
 @pytest.fixture
-def controller_namespace(inventory: Planned) -> str:
+def controller_namespace(inventory: Inventory) -> str:
     """The namespace of the sealed-secrets controller and its keys."""
     return inventory.services["sealed-secrets"].namespace
 
@@ -148,7 +148,7 @@ def _read_keys(
 
 
 @then("on the reference platform, none of these Secrets has any other key")
-def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Planned) -> None:
+def secrets_have_no_other_key(further_keys: Mapping[str, frozenset[str]], inventory: Inventory) -> None:
     if inventory.conventions:
         with blaming(SEALED_SECRET_NOT_SYNCED, subjects.first_name_ref("SealedSecret", further_keys)):
             assert further_keys == {}, f"Secrets have keys that were not sealed: {format_value(further_keys)}"

@@ -36,7 +36,7 @@ from clusterspec.probes.secret_stores.vault import KvSecret, VaultRefused
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 scenarios("secrets/vault.feature")
 
@@ -50,7 +50,7 @@ RWO = {"ReadWriteOnce", "ReadWriteOncePod"}
 
 
 @then("each Vault server is a voter with its own address")
-def all_are_voters(administered_vault: VaultServers, inventory: Planned, eventually: Wait) -> None:
+def all_are_voters(administered_vault: VaultServers, inventory: Inventory, eventually: Wait) -> None:
     count = inventory.vault.servers
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(
@@ -178,7 +178,7 @@ def require_use(api: Api, method: str, unsupported: StopAsUnsupported) -> None:
 def role_is_accepted(
     administered_vault: VaultServers,
     api: Api,
-    inventory: Planned,
+    inventory: Inventory,
     unsupported: StopAsUnsupported,
     eventually: Wait,
     method: str,
@@ -205,7 +205,7 @@ def _try_roles(
     }
 
 
-def _list_roles(api: Api, inventory: Planned, method: str, unsupported: StopAsUnsupported) -> list[str]:
+def _list_roles(api: Api, inventory: Inventory, method: str, unsupported: StopAsUnsupported) -> list[str]:
     """Return the Vault roles to test: the inventory's role for OIDC, otherwise the roles that secret stores use."""
     if method == "oidc":
         party = inventory.relying_parties["vault"]
@@ -220,7 +220,7 @@ def _list_roles(api: Api, inventory: Planned, method: str, unsupported: StopAsUn
 
 @when("a client on the public internet opens the Vault UI", target_fixture="page")
 def open_page(
-    internet: Vantage, inventory: Planned, acme: Acme, unsupported: StopAsUnsupported, record: Recorder
+    internet: Vantage, inventory: Inventory, acme: Acme, unsupported: StopAsUnsupported, record: Recorder
 ) -> Response | NetworkFailure:
     host = inventory.host_of("vault")
     roots = get_roots(acme, acme.chosen, unsupported)

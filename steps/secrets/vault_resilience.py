@@ -29,7 +29,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import KvSecret, Member, State, VaultClient
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("secrets/vault_resilience.feature")
 
@@ -196,7 +196,7 @@ def nothing_is_lost(eventually: Wait, writer: Writer, record: Recorder) -> None:
 
 
 @then("all servers are unsealed voters again")
-def all_vote_again(administered_vault: VaultServers, inventory: Planned, eventually: Wait) -> None:
+def all_vote_again(administered_vault: VaultServers, inventory: Inventory, eventually: Wait) -> None:
     count = inventory.vault.servers
     with blaming(RAFT_DEGRADED, VAULT):
         eventually(

@@ -25,7 +25,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster import storage
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("storage/moving.feature")
 
@@ -86,7 +86,7 @@ class VolumePods:
 
 @pytest.fixture
 def keepers(
-    scratch: Scratch, api: Api, pod_image: str, inventory: Planned, eventually: Wait
+    scratch: Scratch, api: Api, pod_image: str, inventory: Inventory, eventually: Wait
 ) -> Iterator[VolumePods]:
     """Create the test PVC and yield a helper that starts pods with it.
 

@@ -32,7 +32,7 @@ from clusterspec.probes.cluster import storage
 from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.cluster.storage import Claim, Deployment, Volume
 from clusterspec.probes.kubernetes import Api
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 scenarios("storage/volumes.feature")
 
@@ -78,7 +78,7 @@ class ScratchPvc:
 
 @pytest.fixture
 def own_claim(
-    scratch: Scratch, api: Api, pod_image: str, eventually: Wait, inventory: Planned
+    scratch: Scratch, api: Api, pod_image: str, eventually: Wait, inventory: Inventory
 ) -> Iterator[ScratchPvc]:
     """Create a test PVC with the inventory's StorageClass, and make sure that its volume is deleted afterwards."""
     scratch.apply("kept_volume.yaml", name=PVC_NAME, class_name=inventory.storage.class_name)
@@ -95,7 +95,7 @@ def own_claim(
 
 
 @then("the StorageClass in the inventory is the only default", target_fixture="default")
-def default_class_is_planned(api: Api, inventory: Planned, record: Recorder) -> storage.StorageClass:
+def default_class_is_planned(api: Api, inventory: Inventory, record: Recorder) -> storage.StorageClass:
     defaults = [
         storage_class
         for storage_class in record("the StorageClasses", storage.list_storage_classes(api))
@@ -119,7 +119,7 @@ def _describe_defaults(defaults: list[storage.StorageClass], expected: str) -> s
 
 @then("on the reference platform, its volumes have the reclaim policy Retain")
 def volumes_are_retained(
-    api: Api, inventory: Planned, default: storage.StorageClass, record: Recorder
+    api: Api, inventory: Inventory, default: storage.StorageClass, record: Recorder
 ) -> None:
     if inventory.conventions:
         with blaming(VOLUME_NOT_RETAINED, Ref("StorageClass", "", default.name)):
@@ -163,7 +163,7 @@ def claims_are_bound(api: Api, eventually: Wait, record: Recorder, some: Require
 
 
 @then("on the reference platform, every PersistentVolume of the StorageClass in the inventory is RWO")
-def volumes_are_rwo(api: Api, inventory: Planned, record: Recorder) -> None:
+def volumes_are_rwo(api: Api, inventory: Inventory, record: Recorder) -> None:
     if inventory.conventions:
         volumes = record("the volumes", _list_class_volumes(api, inventory.storage.class_name))
         shared = [

@@ -14,7 +14,7 @@ import pytest
 import tomli_w
 
 from clusterspec.core import paths
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from tests.apiserver import objects
 from tests.apiserver import test_how_tos as how_tos
 from tests.apiserver import test_tutorial as tutorial
@@ -24,7 +24,7 @@ from tests.unit.nightly.services import CHECK, services
 from tests.unit.probes.servers import Authority
 
 BLOCK = re.compile(rf"{tutorial.BLOCK.pattern}|^```toml\n(?P<toml>.*?)^```", tutorial.BLOCK.flags)
-SECTIONS = {section.name for section in fields(Inventory)}
+SECTIONS = {section.name for section in fields(ParsedInventory)}
 ALL_PAGES = (
     *("tutorial", "nightly", "check", "operators", "websites", "verify", "backups", "risks", "agents"),
     *("your-cluster", "your-scenarios", "decisions", "rebuild"),

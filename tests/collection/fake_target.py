@@ -9,7 +9,7 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.target.events import Outcome, PhaseEvent
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.provider import ProviderOptions
 from clusterspec.target.target import Target
@@ -29,7 +29,7 @@ class FakeProvider:
     """Builds a file. ``trouble`` says what goes wrong; ``marks`` are files that say what was done."""
 
     root: Path
-    inventory: Inventory
+    inventory: ParsedInventory
     options: ProviderOptions
     trouble: str
 
@@ -98,7 +98,7 @@ def pytest_configure(config: pytest.Config) -> None:
 
 
 def pytest_clusterspec_provider(
-    config: pytest.Config, inventory: Inventory, options: ProviderOptions
+    config: pytest.Config, inventory: ParsedInventory, options: ProviderOptions
 ) -> FakeProvider:
     trouble = str(config.getoption("trouble"))
     if trouble == "lost" and not hasattr(config, "workerinput"):

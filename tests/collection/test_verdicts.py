@@ -59,7 +59,7 @@ ENDS = {
     "breaks": End("unknown", "KeyError: 'degrees'", "errors", given('return {}["degrees"]')),
     "skips": End("unknown", SKIPPED, "errors", given("pytest.skip(chr(63))")),
     "expects_to_fail": End("unknown", SKIPPED, "errors", given("pytest.xfail(chr(63))")),
-    "has_no_such_patience": End(
+    "has_no_such_timeout": End(
         "unknown",
         "LookupError: [timeouts] of the inventory does not name 'quik'; did you mean 'quick'?",
         "errors",

@@ -128,7 +128,7 @@ def run_feature(suite, feature, report, inventory=None):
 
 def run_failing_example(suite, application, report):
     tables, inventory = tomllib.loads(suite.inventory.read_text()), suite.folder / "short-timeouts.toml"
-    tables["patience"] |= labs.IMPATIENT
+    tables["timeouts"] |= labs.IMPATIENT
     inventory.write_text(tomli_w.dumps(tables))
     outcome = run_feature(suite, f"examples/{application}", report, inventory)
     assert (outcome.code, list(outcome.verdicts.values())) == (1, ["fail"]), outcome.said

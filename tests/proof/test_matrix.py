@@ -122,7 +122,7 @@ def test_fault_fails_its_disruptive_scenarios(kept: Kept, batch: Batch) -> None:
 
 @pytest.mark.skipif(not ASKED, reason=f"proven with {VARIABLE}=all")
 def test_harmless_faults_leave_all_other_scenarios_green(kept: Kept) -> None:
-    """It also shows that the short patience of these runs turns no scenario red by itself."""
+    """It also shows that the short timeouts of these runs turn no scenario red by themselves."""
     harmless = tuple(each for each in FAULTS.values() if each.harmless)
     needed = _observing([*harmless, *(fault for batch in _wanted(BATCHES) for fault in batch)])
     _prove(kept, harmless, CONFORMANCE if _wanted([harmless]) else needed, workers=6)

@@ -17,7 +17,7 @@ from clusterspec.lab.lab import REPOSITORY
 from clusterspec.lab.layers import token
 from clusterspec.target.consent import Consent
 from clusterspec.target.events import NullListener, PhaseEvent
-from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory import ParsedInventory, load
 from clusterspec.target.inventory.problem import UserError
 from tests.rebuild.doubles import api
 from tests.unit.target.test_existing import kubeconfig
@@ -102,7 +102,7 @@ class Owner:
     def state(self, number: int) -> Path:
         return self.layer(number) / "terraform.tfstate"
 
-    def inventory(self) -> Inventory:
+    def inventory(self) -> ParsedInventory:
         return load(self.inventory_file)
 
     def edit(self, old: str, new: str) -> None:

@@ -17,7 +17,7 @@ from clusterspec.bootstrap.rebuild.states import Layer
 from clusterspec.bootstrap.rebuild.tool import seal_plan
 from clusterspec.core.state.formats import Format
 from clusterspec.target.consent import OPTION, PLAN_OPTION
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import Refusal, UserError, reject_unreadable_files
 from clusterspec.target.rebuild_journal import Journal
 
@@ -223,7 +223,7 @@ def find(site: RebuildContext, digest: str) -> tuple[Journal, RebuildPlan]:
     )
 
 
-def resolve_current_identity(inventory: Inventory) -> str | None:
+def resolve_current_identity(inventory: ParsedInventory) -> str | None:
     """Return the cluster's current identity: the pinned identity, followed through all later rebuilds."""
     identity = inventory.cluster.identity
     for journal in Journal.all(inventory.cluster.name):

@@ -26,7 +26,7 @@ from clusterspec.target import credentials, kubeconfig, vantages
 from clusterspec.target.existing import WrongCluster
 from clusterspec.target.guard import contexts, isolation
 from clusterspec.target.guard.contexts import Command, Identities
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.rebuild_journal import (
     DESTROY_ENTRY_PREFIX,
@@ -53,7 +53,7 @@ class ClusterGuard:
     `environment` and the checkout `root` are those of the user's commands. `journal` is None during planning.
     """
 
-    inventory: Inventory
+    inventory: ParsedInventory
     environment: Mapping[str, str]
     root: Path
     journal: Journal | None = None

@@ -18,7 +18,7 @@ from clusterspec.check.health.snapshot import Snapshot
 from clusterspec.core.kube import routes
 from clusterspec.core.text import parse_ip_address
 from clusterspec.probes.network import namespaces
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 
 _DNS_TIMEOUT_SECONDS = 10.0
 
@@ -40,7 +40,7 @@ class AddressMap:
     """Maps hostnames and IP addresses to the parts of one cluster. `server` is the URL of its API server."""
 
     snapshot: Snapshot
-    inventory: Inventory
+    inventory: ParsedInventory
     server: str
 
     def place(self, host: str, namespace: str = "") -> HostLocation:

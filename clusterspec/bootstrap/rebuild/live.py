@@ -26,7 +26,7 @@ from clusterspec.probes.waiting import NO_PROGRESS, NeverHappened, Progress, Tim
 from clusterspec.target import credentials, kubeconfig, rebuild_journal, vantages
 from clusterspec.target.consent import require_consent
 from clusterspec.target.existing import ExistingProvider, WrongCluster
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.inventory.rebuild import Rebuild
 from clusterspec.target.inventory.services import ASSUMED_BACKUPS
@@ -40,7 +40,7 @@ _DUPLICATE_CERTIFICATE_LIMIT = 5
 _DEFAULT_TIMEOUTS = Timeouts(within=900.0, every=2.0, hold=5.0)
 
 
-def require_confirmed_identity(inventory: Inventory, confirmed: str | None) -> str:
+def require_confirmed_identity(inventory: ParsedInventory, confirmed: str | None) -> str:
     """Return the cluster's identity if it matches the inventory and `confirmed` is the cluster's name.
 
     Raises UserError otherwise.
@@ -50,13 +50,13 @@ def require_confirmed_identity(inventory: Inventory, confirmed: str | None) -> s
     return target.identity
 
 
-def get_server_url(inventory: Inventory, identity: str) -> str:
+def get_server_url(inventory: ParsedInventory, identity: str) -> str:
     """Return the URL of the API server of the cluster with this identity. Raises UserError."""
     pinned = replace(inventory, cluster=replace(inventory.cluster, identity=identity))
     return kubeconfig.load_context(ExistingProvider(pinned).attach().kubeconfig).server
 
 
-def require_same_or_unreachable(inventory: Inventory) -> None:
+def require_same_or_unreachable(inventory: ParsedInventory) -> None:
     """Raise WrongCluster if the reachable cluster is not the one being destroyed."""
     try:
         ExistingProvider(inventory).check()
@@ -66,7 +66,9 @@ def require_same_or_unreachable(inventory: Inventory) -> None:
         return
 
 
-def find_risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetime]) -> Iterator[UserError]:
+def find_risks(
+    inventory: ParsedInventory, rebuild: Rebuild, rebuilt: Sequence[datetime]
+) -> Iterator[UserError]:
     """Yield an error for each outdated backup, and one if a rebuild would exceed the ACME rate limit.
 
     `rebuilt` holds the times of earlier rebuilds, each of which requested all certificates again.
@@ -101,7 +103,7 @@ def find_risks(inventory: Inventory, rebuild: Rebuild, rebuilt: Sequence[datetim
             return
 
 
-def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iterator[UserError]:
+def _check_backup_ages(api: Api, inventory: ParsedInventory, rebuild: Rebuild) -> Iterator[UserError]:
     """Yield problems with etcd and Vault backups. They are optional, but must be recent if configured."""
     for store in _DATASTORES:
         namespace, name = inventory.backups.job(store)
@@ -123,7 +125,7 @@ def _check_backup_ages(api: Api, inventory: Inventory, rebuild: Rebuild) -> Iter
             )
 
 
-def list_data_at_risk(inventory: Inventory) -> dict[str, list[str]]:
+def list_data_at_risk(inventory: ParsedInventory) -> dict[str, list[str]]:
     """Return the data at risk: PVC names in `volumes`, and the stores `without_backup`. Raises UserError."""
     stores = [store for store in _DATASTORES if store == "etcd" or store in inventory.services]
     try:
@@ -142,7 +144,7 @@ def list_data_at_risk(inventory: Inventory) -> dict[str, list[str]]:
         ) from error
 
 
-def describe_volume_backups(inventory: Inventory, secrets: SecretDetail = "referenced") -> list[str]:
+def describe_volume_backups(inventory: ParsedInventory, secrets: SecretDetail = "referenced") -> list[str]:
     """Describe the backups of each PVC and database, as in `clusterspec backups`."""
     try:
         # Only a backup's log shows whether it skipped files.
@@ -152,12 +154,12 @@ def describe_volume_backups(inventory: Inventory, secrets: SecretDetail = "refer
     return describe_backups_in(snapshot, inventory)
 
 
-def describe_backups_in(snapshot: Snapshot, inventory: Inventory) -> list[str]:
+def describe_backups_in(snapshot: Snapshot, inventory: ParsedInventory) -> list[str]:
     """Describe backups like `describe_volume_backups`, from an existing snapshot."""
     return [sanitize_text("; ".join(_describe_row(row))) for row in list_backup_rows(snapshot, inventory)]
 
 
-def list_backup_rows(snapshot: Snapshot, inventory: Inventory) -> list[table.Row]:
+def list_backup_rows(snapshot: Snapshot, inventory: ParsedInventory) -> list[table.Row]:
     """Return the rows of `clusterspec backups`, with the saved results of restore tests."""
     saved = restores.load_results(paths.default_runs_dir(Path.cwd()))
     restore_tests = tuple(
@@ -206,7 +208,7 @@ def check_restore_test_age(rebuild: Rebuild) -> UserError | None:
     )
 
 
-def list_reachable_nodes(inventory: Inventory) -> list[str]:
+def list_reachable_nodes(inventory: ParsedInventory) -> list[str]:
     """The nodes whose kubelet still accepts connections."""
     workstation = vantages.open_all(inventory)["workstation"]
     return [node.name for node in inventory.nodes if _is_kubelet_reachable(workstation, str(node.address))]
@@ -220,7 +222,7 @@ def _is_kubelet_reachable(workstation: Vantage, address: str) -> bool:
     return True
 
 
-def describe_cluster_state(inventory: Inventory) -> str:
+def describe_cluster_state(inventory: ParsedInventory) -> str:
     """Describe the cluster's current state. The bootstrap command may fail after creating the cluster."""
     try:
         ready = sum(node.ready for node in kubernetes.nodes(connect_api(inventory)))
@@ -231,7 +233,7 @@ def describe_cluster_state(inventory: Inventory) -> str:
     return f"the cluster's API answers, and {ready} of {len(inventory.nodes)} nodes are Ready"
 
 
-def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
+def wait_for_nodes(inventory: ParsedInventory, *, at_least: int | None = None) -> str:
     """Wait until every node is Ready; return the identity of the new cluster.
 
     If `at_least` is set, nodes outside the inventory are allowed, and at least that many nodes must be Ready.
@@ -253,7 +255,7 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
             lambda: {node.name: node.ready for node in kubernetes.nodes(connect_api(inventory))},
             are_nodes_ready,
             expected=f"{count} of {count} nodes Ready",
-            timeouts=inventory.patience.get("node_ready", _DEFAULT_TIMEOUTS),
+            timeouts=inventory.timeouts.get("node_ready", _DEFAULT_TIMEOUTS),
         )
         api = connect_api(inventory)
         _require_own_nodes(api, inventory)
@@ -265,7 +267,7 @@ def wait_for_nodes(inventory: Inventory, *, at_least: int | None = None) -> str:
         ) from error
 
 
-def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress = NO_PROGRESS) -> str:
+def wait_for_workloads(inventory: ParsedInventory, seconds: float, progress: Progress = NO_PROGRESS) -> str:
     """Wait until all Flux resources are Ready and all workloads are available, and return a summary.
 
     Raises UserError with the objects that are not ready.
@@ -288,12 +290,12 @@ def wait_for_workloads(inventory: Inventory, seconds: float, progress: Progress 
     return str(status)
 
 
-def answers(inventory: Inventory) -> bool:
+def answers(inventory: ParsedInventory) -> bool:
     """Return whether the Kubernetes API server responds."""
     return query_cluster_identity(inventory) is not None
 
 
-def _require_own_nodes(api: Api, inventory: Inventory) -> None:
+def _require_own_nodes(api: Api, inventory: ParsedInventory) -> None:
     """Raise WrongCluster if the API server URL changed and the node addresses do not match the inventory."""
     previous_server = rebuild_journal.read_last_server_url(inventory.cluster.name)
     if previous_server in {"", api.server}:
@@ -309,7 +311,7 @@ def _require_own_nodes(api: Api, inventory: Inventory) -> None:
         )
 
 
-def connect_api(inventory: Inventory) -> Api:
+def connect_api(inventory: ParsedInventory) -> Api:
     """Connect with the current kubeconfig, which a rebuild replaces. Raises CannotObserve.
 
     A context with the previous server's URL is preferred.
@@ -323,7 +325,7 @@ def connect_api(inventory: Inventory) -> Api:
     return Api(context.path, vantages.open_all(inventory)["workstation"])
 
 
-def query_cluster_identity(inventory: Inventory) -> str | None:
+def query_cluster_identity(inventory: ParsedInventory) -> str | None:
     """Return the identity of the reachable cluster; None if there is none."""
     try:
         return kubernetes.identity(connect_api(inventory))

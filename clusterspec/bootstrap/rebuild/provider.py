@@ -8,7 +8,7 @@ from clusterspec.bootstrap.rebuild.site import RebuildContext
 from clusterspec.target import credentials, rebuild_journal
 from clusterspec.target.consent import Consent
 from clusterspec.target.existing import ExistingProvider
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.kubeconfig import Kubeconfig
 from clusterspec.target.provider import LeftoverResources, ProviderOptions
@@ -29,14 +29,14 @@ class BuildItem:
 class RebuildProvider(ExistingProvider):
     """Attaches like `ExistingProvider`, and destroys the cluster only if the options confirm it."""
 
-    def __init__(self, inventory: Inventory, options: ProviderOptions) -> None:
+    def __init__(self, inventory: ParsedInventory, options: ProviderOptions) -> None:
         super().__init__(inventory, options)
         self._options = options
         self._consent = options.rebuild or Consent(None)
         self._built_units: list[BuildItem] = []
 
     @property
-    def inventory(self) -> Inventory:
+    def inventory(self) -> ParsedInventory:
         """The inventory with the identity of the newest rebuild, which another process may have made just now."""
         cluster = replace(
             self._described.cluster, identity=agreement.resolve_current_identity(self._described)

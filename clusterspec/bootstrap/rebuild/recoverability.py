@@ -17,7 +17,7 @@ from clusterspec.check.health.snapshot import Snapshot
 from clusterspec.check.health.snapshots.secret_detail import SecretDetail
 from clusterspec.core.text import sanitize_text
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 
 _BACKUP_STATE_RANKS = {
     "backed up": 3,
@@ -31,13 +31,13 @@ _BACKUP_STATE_RANKS = {
 """The rank of each backup state; higher is better. States that are not listed have rank 0."""
 
 
-def take_snapshot(inventory: Inventory, secrets: SecretDetail) -> Snapshot:
+def take_snapshot(inventory: ParsedInventory, secrets: SecretDetail) -> Snapshot:
     """Read the cluster, including the Secrets that backups depend on. Raises CannotObserve."""
     return health.capture_snapshot(live.connect_api(inventory), secrets=secrets)
 
 
 def assess(
-    inventory: Inventory, snapshot: Snapshot | None = None, secrets: SecretDetail = "referenced"
+    inventory: ParsedInventory, snapshot: Snapshot | None = None, secrets: SecretDetail = "referenced"
 ) -> dict[str, Any]:
     """Return the plan entries that list the data to be lost, its backups, and what a restore requires.
 

@@ -15,7 +15,7 @@ from typing import get_args
 from clusterspec.bootstrap.rebuild import live
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target import canaries
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.inventory.rebuild import Rebuild, Sentinel, SentinelName
 
@@ -43,7 +43,7 @@ def write_test_data(rebuild: Rebuild, variables: Variables = None) -> dict[str, 
     return planted
 
 
-def keep_canary_records(inventory: Inventory) -> None:
+def keep_canary_records(inventory: ParsedInventory) -> None:
     """Copy the canary records to this machine, so that the first run on the new cluster requires the old data."""
     cluster = inventory.cluster
     if cluster.canaries and cluster.identity:

@@ -17,7 +17,7 @@ from clusterspec.bootstrap.rebuild.tool import TerraformCli, build_environment
 from clusterspec.check.health.snapshots.secret_detail import SecretDetail
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target import rebuild_journal as journal
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.inventory.rebuild import Rebuild
 from clusterspec.target.rebuild_journal import Journal
@@ -31,7 +31,7 @@ _ERRORED_STATE_FILE = "errored.tfstate"
 class RebuildContext:
     """The inventory's `[rebuild]` settings, resolved to local layers, tools and the checkout."""
 
-    inventory: Inventory
+    inventory: ParsedInventory
     rebuild: Rebuild
     layers: tuple[Layer, ...]
     tool: TerraformCli
@@ -39,7 +39,7 @@ class RebuildContext:
     secrets: SecretDetail = "referenced"
 
     @classmethod
-    def of(cls, inventory: Inventory, secrets: SecretDetail = "referenced") -> RebuildContext:
+    def of(cls, inventory: ParsedInventory, secrets: SecretDetail = "referenced") -> RebuildContext:
         """Resolve the inventory's rebuild settings without contacting any server. Raises UserError."""
         rebuild = inventory.rebuild
         if rebuild is None:

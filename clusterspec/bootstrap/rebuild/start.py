@@ -14,7 +14,7 @@ from clusterspec.target.consent import OPTION, PLAN_OPTION, Consent
 from clusterspec.target.credentials import refuse_outside_its_lab
 from clusterspec.target.events import Listener, ListenerGroup, PhaseLog
 from clusterspec.target.guard import isolation
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import Refusal, UserError
 from clusterspec.target.rebuild_journal import Journal
 
@@ -27,7 +27,7 @@ def _decline(_agreement: RebuildPlan) -> bool:
 
 @contextlib.contextmanager
 def rebuild(
-    inventory: Inventory,
+    inventory: ParsedInventory,
     consent: Consent,
     listener: Listener,
     agrees: ConfirmCallback = _decline,
@@ -60,7 +60,9 @@ def rebuild(
 
 
 @contextlib.contextmanager
-def repeat_procedure(inventory: Inventory, consent: Consent, listener: Listener) -> Generator[RebuildRun]:
+def repeat_procedure(
+    inventory: ParsedInventory, consent: Consent, listener: Listener
+) -> Generator[RebuildRun]:
     """Yield a run that repeats the procedure on the rebuilt cluster, without destroying it. Raises UserError."""
     rebuild_site = _require_confirmed_name(inventory, consent)
     with _lock_rebuild(rebuild_site):
@@ -92,7 +94,7 @@ def _refuse_method_change(rebuild_site: RebuildContext) -> None:
         )
 
 
-def _require_confirmed_name(inventory: Inventory, consent: Consent) -> RebuildContext:
+def _require_confirmed_name(inventory: ParsedInventory, consent: Consent) -> RebuildContext:
     """Return the rebuild's context. Raises Refusal unless the user confirmed the cluster's name."""
     name = inventory.cluster.name
     if consent.name != name:

@@ -79,7 +79,7 @@ def wait_for_shutdown(site: RebuildContext) -> None:
             lambda: [*find_running_api(site), *live.list_reachable_nodes(site.inventory)],
             lambda leftovers: not leftovers,
             expected="the old cluster stops responding",
-            timeouts=site.inventory.patience["node_ready"],
+            timeouts=site.inventory.timeouts["node_ready"],
             abort_unseen=str,
         )
 

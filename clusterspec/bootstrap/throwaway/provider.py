@@ -40,7 +40,7 @@ from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.target import vantages
-from clusterspec.target.inventory import Inventory, Strict
+from clusterspec.target.inventory import ParsedInventory, StrictInventory
 from clusterspec.target.inventory.problem import Refusal, UserError
 from clusterspec.target.inventory.throwaway import Throwaway
 from clusterspec.target.private_ca import trust_ca
@@ -100,7 +100,7 @@ class ThrowawayProvider:
     capabilities = frozenset({"rebuild", PROVIDER})
     has_layers = False
 
-    def __init__(self, inventory: Inventory, options: ProviderOptions, session: Session) -> None:
+    def __init__(self, inventory: ParsedInventory, options: ProviderOptions, session: Session) -> None:
         self.inventory, self._options, self._session = inventory, options, session
         self._settings, self._workspace = inventory.throwaway or Throwaway(), session.workspace
         self.engine = Engine(self._workspace, self._settings)
@@ -179,7 +179,7 @@ class ThrowawayProvider:
         return Target(
             name=self.inventory.cluster.name,
             provider=PROVIDER,
-            inventory=Strict.of(self.inventory),
+            inventory=StrictInventory.of(self.inventory),
             kubeconfig=workspace.kubeconfig,
             identity=identity,
             vantages={"workstation": vantage, "internet": vantage},

@@ -4,7 +4,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.bootstrap.throwaway.workspace import NAME_PREFIX, Workspace, get_state_folder
-from clusterspec.target.inventory import Credential, Inventory
+from clusterspec.target.inventory import Credential, ParsedInventory
 from clusterspec.target.inventory.cluster import Cluster
 from clusterspec.target.inventory.nightly import UNNAMED
 from clusterspec.target.inventory.problem import UserError
@@ -13,7 +13,7 @@ from clusterspec.target.inventory.throwaway import Throwaway
 _KUBECONFIG = "kubeconfig"
 _MAX_NAME_LENGTH = 53
 _APPLICATION_SECTIONS = (
-    *("identity", "relying_parties", "services", "sign_in", "users", "extra", "accepted", "patience"),
+    *("identity", "relying_parties", "services", "sign_in", "users", "extra", "accepted", "timeouts"),
     *("metrics", "alerts", "logs", "traces", "dashboards"),
 )
 
@@ -23,7 +23,7 @@ def get_workspace(run_id: str) -> Workspace:
     return Workspace(get_state_folder() / f"{NAME_PREFIX}{run_id.rpartition('-')[2]}")
 
 
-def derive_inventory(production: Inventory, workspace: Workspace) -> Inventory:
+def derive_inventory(production: ParsedInventory, workspace: Workspace) -> ParsedInventory:
     """Keep what describes the applications. Drop every address, machine, command and credential of production."""
     if production.cluster.provider == "lab":
         raise UserError(
@@ -36,7 +36,7 @@ def derive_inventory(production: Inventory, workspace: Workspace) -> Inventory:
         hosts = production.credentials[name].hosts if name in production.credentials else None
         credentials[name] = replace(entry, hosts=entry.hosts or hosts)
     repository = production.repository
-    return Inventory(
+    return ParsedInventory(
         schema=production.schema,
         cluster=Cluster(
             # Another name keeps these runs out of production's history.
@@ -57,7 +57,7 @@ def derive_inventory(production: Inventory, workspace: Workspace) -> Inventory:
     )
 
 
-def list_withheld_credentials(production: Inventory) -> list[str]:
+def list_withheld_credentials(production: ParsedInventory) -> list[str]:
     """Return the names of the credentials that scenarios do not get."""
     replaced = (production.throwaway or Throwaway()).credentials
     return [
@@ -67,7 +67,7 @@ def list_withheld_credentials(production: Inventory) -> list[str]:
     ]
 
 
-def find_checkout(option: Path | None, inventory: Inventory, inventory_file: Path) -> Path:
+def find_checkout(option: Path | None, inventory: ParsedInventory, inventory_file: Path) -> Path:
     """Return the repository: from the command line, from the inventory, or the checkout around the inventory."""
     parents = (folder for folder in inventory_file.absolute().parents if (folder / ".git").exists())
     checkout = option or (inventory.repository.path if inventory.repository else next(parents, None))

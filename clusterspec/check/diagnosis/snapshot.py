@@ -26,7 +26,7 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 
 SNAPSHOT_TIMEOUT_SECONDS = 30.0
 """Time limit for all snapshots together, in seconds."""
@@ -126,7 +126,7 @@ class Context:
 
     """
 
-    inventory: Strict
+    inventory: StrictInventory
     kubeconfig: Path
     vantages: Mapping[str, Vantage]
     in_pod: Callable[[str, str], Vantage]

@@ -25,7 +25,7 @@ from clusterspec.target import credential_files, vantages
 from clusterspec.target.identity.administration import make_admin_client
 from clusterspec.target.identity.authentik import Authentik
 from clusterspec.target.identity.keycloak import Keycloak
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.resources import people, vault
 from clusterspec.target.resources.accounts import MALFORMED_RESPONSE_ERRORS, Accounts
 from clusterspec.target.secret import Secret
@@ -49,7 +49,7 @@ class ProductAdminAccess:
     def __init__(self, target: Target, api: Api, stack: ExitStack) -> None:
         """`stack` closes the connections and temporary credential files that this object opens."""
         self._target, self._api, self._stack = target, api, stack
-        self._inventory = Planned.of(target.inventory)
+        self._inventory = Inventory.of(target.inventory)
         self._credential: Callable[[str], Path] = partial(
             credential_files.provide_file, target.inventory, api, stack=stack
         )

@@ -22,7 +22,7 @@ from clusterspec.core.state import atomic
 if TYPE_CHECKING:
     from clusterspec.cli.discovery.draft import Draft
     from clusterspec.cli.discovery.feature_drafts import FeatureDrafts
-    from clusterspec.target.inventory import Inventory
+    from clusterspec.target.inventory import ParsedInventory
 
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
 _GITIGNORE = ".gitignore"
@@ -358,7 +358,7 @@ def _draft_features(args: argparse.Namespace, file: Path) -> FeatureDrafts:
         return FeatureDrafts(notes=[f"no features drafted: {error}"])
 
 
-def _load_existing(file: Path) -> tuple[Inventory | None, str]:
+def _load_existing(file: Path) -> tuple[ParsedInventory | None, str]:
     """Return the inventory if the file exists and is valid, and otherwise its errors, if any."""
     from clusterspec.target.inventory import InventoryErrors, load
 
@@ -370,7 +370,7 @@ def _load_existing(file: Path) -> tuple[Inventory | None, str]:
 
 
 def _complete_if_reachable(
-    args: argparse.Namespace, existing: Inventory, file: Path
+    args: argparse.Namespace, existing: ParsedInventory, file: Path
 ) -> tuple[Draft | None, list[str]]:
     """Complete an inventory, and return the result with notes for the user.
 
@@ -389,7 +389,7 @@ def _complete_if_reachable(
 
 
 def _complete_inventory(
-    args: argparse.Namespace, existing: Inventory, file: Path
+    args: argparse.Namespace, existing: ParsedInventory, file: Path
 ) -> tuple[Draft | None, list[str]]:
     """Complete a small inventory in place. Return the result, if it changed, and the conflicting keys."""
     import tomllib
@@ -425,7 +425,7 @@ def _complete_inventory(
     return replace(draft, text=completed), conflicts
 
 
-def _list_credential_files(inventory: Inventory, folder: Path) -> list[str]:
+def _list_credential_files(inventory: ParsedInventory, folder: Path) -> list[str]:
     root = folder.resolve()
     files = {credential.file.resolve() for credential in inventory.credentials.values() if credential.file}
     return sorted(file.relative_to(root).as_posix() for file in files if file.is_relative_to(root))

@@ -233,7 +233,7 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
         config = NightlyConfig(
             inventory=inventory,
             file=file.absolute(),
-            tier=args.profile,
+            profile=args.profile,
             out=runs_dir.absolute(),
             root=paths.ROOT,
             provider=provider,

@@ -22,7 +22,7 @@ if TYPE_CHECKING:
 
     from clusterspec.bootstrap.rebuild.agreement import RebuildPlan
     from clusterspec.bootstrap.rebuild.run import RebuildRun
-    from clusterspec.target.inventory import Inventory
+    from clusterspec.target.inventory import ParsedInventory
 
 INTERRUPT_HINT = "if something was destroyed, repeat the command with --resume"
 _CONFIRMATION_LENGTH = 8
@@ -154,7 +154,7 @@ def _check_plan(args: argparse.Namespace) -> CommandResult:
     return rebuild_plan.check_plan(args.plan, args.allow or (), rebuild_config)
 
 
-def _draft_config(root: Path, ephemeral: Sequence[str], inventory: Inventory) -> CommandResult:
+def _draft_config(root: Path, ephemeral: Sequence[str], inventory: ParsedInventory) -> CommandResult:
     from clusterspec.bootstrap.rebuild import draft
 
     if not root.is_dir():

@@ -13,7 +13,7 @@ from typing import Any
 from clusterspec.cli.discovery.toml_edits import KeyPath, add_key, add_table, parse_statements, value_at
 from clusterspec.core import userfiles
 from clusterspec.core.state import atomic
-from clusterspec.target.inventory import Inventory, InventoryErrors
+from clusterspec.target.inventory import InventoryErrors, ParsedInventory
 from clusterspec.target.inventory.load import validate_document
 from clusterspec.target.inventory.nightly import UNNAMED
 
@@ -41,7 +41,7 @@ class _Addition:
     source: str
 
 
-def is_incomplete(inventory: Inventory) -> bool:
+def is_incomplete(inventory: ParsedInventory) -> bool:
     """Return whether the inventory lacks the basic facts that every draft has."""
     cluster = inventory.cluster
     return cluster.name == UNNAMED or not (inventory.names_cluster and (cluster.identity or inventory.nodes))

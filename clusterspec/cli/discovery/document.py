@@ -9,7 +9,7 @@ from typing import Any, cast, get_args
 
 from clusterspec.cli.discovery.fact import Fact
 from clusterspec.core.text import join_with_and
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.grammar import (
     REQUIRED,
     get_table_keys,
@@ -64,8 +64,8 @@ class InventoryDocument:
     def text(self) -> str:
         """Render all sections that can be discovered from a cluster."""
         lines = [_HEADER, "schema = 1", ""]
-        for name, key in get_table_keys(Inventory).items():
-            if name in {"schema", "patience", "capabilities", "power"}:
+        for name, key in get_table_keys(ParsedInventory).items():
+            if name in {"schema", "timeouts", "capabilities", "power"}:
                 continue
             if is_table(key.hint):
                 lines += self._render_table(name, key.hint, required=key.default is REQUIRED)
@@ -135,7 +135,7 @@ def is_default(key: str, value: object) -> bool:
     """Return whether the value is the key's default."""
     *table_path, name = key.split(".")
     table = unwrap_type(get_type_at(tuple(table_path)))
-    definition = get_table_keys(table)[name] if table_path else get_table_keys(Inventory)[name]
+    definition = get_table_keys(table)[name] if table_path else get_table_keys(ParsedInventory)[name]
     if definition.default is REQUIRED or definition.default is None:
         return False
     return get_type_adapter(definition.hint).dump_python(definition.default, mode="json") == value

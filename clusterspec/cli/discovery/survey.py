@@ -1,7 +1,7 @@
 """Builds the in-memory inventory that ``clusterspec check`` discovers from the cluster.
 
 Unlike the inventory from ``clusterspec init``, it refers to no credentials in Secrets, and all its timeouts
-(`Inventory.patience`) are short.
+(`ParsedInventory.timeouts`) are short.
 """
 
 import tomllib
@@ -17,7 +17,7 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.core.kube.objects import Objects
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.target.inventory import Inventory, Waiting
+from clusterspec.target.inventory import ParsedInventory, Waiting
 from clusterspec.target.inventory.load import validate_document
 
 _SHORT_TIMEOUT = Waiting(within=3.0, every=1.5)
@@ -28,7 +28,7 @@ _SHORT_TIMEOUT = Waiting(within=3.0, every=1.5)
 class Survey:
     """A discovered inventory, the namespace to check ("" for all), and notes for the user about the scope."""
 
-    inventory: Inventory
+    inventory: ParsedInventory
     namespace: str = ""
     notes: tuple[str, ...] = ()
 
@@ -50,7 +50,7 @@ def survey_cluster(
     return Survey(_build_inventory(sources, discovered_facts), namespace, tuple(notes))
 
 
-def infer_inventory(sources: DiscoverySources, snapshot: Objects, version: str) -> Inventory:
+def infer_inventory(sources: DiscoverySources, snapshot: Objects, version: str) -> ParsedInventory:
     """Build the minimal inventory that selects the ``@health`` scenarios, without sending requests."""
     identity = get_mapping(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
     cluster = Cluster(snapshot, version=version, identity=str(identity))
@@ -62,10 +62,10 @@ def infer_inventory(sources: DiscoverySources, snapshot: Objects, version: str) 
     return _build_inventory(sources, discovered_facts)
 
 
-def _build_inventory(sources: DiscoverySources, discovered_facts: Iterable[Fact]) -> Inventory:
+def _build_inventory(sources: DiscoverySources, discovered_facts: Iterable[Fact]) -> ParsedInventory:
     facts = (fact for fact in discovered_facts if not fact.key.endswith(".kubernetes_secret"))
     inventory = validate_document(tomllib.loads(draft.render_draft(facts, sources.path).text), sources.path)
-    return replace(inventory, patience=dict.fromkeys(inventory.patience, _SHORT_TIMEOUT))
+    return replace(inventory, timeouts=dict.fromkeys(inventory.timeouts, _SHORT_TIMEOUT))
 
 
 def _discover_from_snapshot(sources: DiscoverySources, known: DiscoveredCluster) -> Iterator[Fact]:

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from clusterspec.check.health import Snapshot
     from clusterspec.cli.user_settings import UserSettings
     from clusterspec.cli.workflows.checking import ClusterCheck
-    from clusterspec.target.inventory import Inventory
+    from clusterspec.target.inventory import ParsedInventory
 
 
 def discover_settings(
@@ -38,7 +38,7 @@ def discover_settings(
         return {}  # an invalid inferred inventory must not fail the check
 
 
-def apply_user_settings(inventory: Inventory, owner: UserSettings) -> Inventory:
+def apply_user_settings(inventory: ParsedInventory, owner: UserSettings) -> ParsedInventory:
     """Apply the user's settings to a discovered inventory."""
     from clusterspec.target.inventory.cluster import PromisedBackup
 

@@ -91,7 +91,7 @@ class Rerun:
         ).attach
         config.stash[progress.SINK] = partial(self._print_progress, config)
         inventory = options.get_inventory(config)
-        timeouts: Any = inventory.patience
+        timeouts: Any = inventory.timeouts
         default_timeouts = timeouts[_SHORTENED_TIMEOUT]
         timeouts[_SHORTENED_TIMEOUT] = replace(default_timeouts, within=state.timeout_seconds)
         state.files.add_inputs(entry.file for entry in inventory.credentials.values() if entry.file)

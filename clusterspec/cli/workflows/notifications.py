@@ -12,7 +12,7 @@ from clusterspec.nightly import issues, messages, notifications
 from clusterspec.nightly.delivery import try_channel
 from clusterspec.reports.record.model import Cause
 from clusterspec.reports.text import console
-from clusterspec.target.inventory import Inventory, Issues
+from clusterspec.target.inventory import Issues, ParsedInventory
 from clusterspec.target.secret import Secret
 from clusterspec.verify.verdicts.verdict import Verification
 
@@ -21,7 +21,7 @@ _KINDS = {"red": apprise.NotifyType.FAILURE, "green": apprise.NotifyType.SUCCESS
 
 
 def send_result(
-    inventory: Inventory, verification: Verification, body: str, key: Callable[[str], Secret]
+    inventory: ParsedInventory, verification: Verification, body: str, key: Callable[[str], Secret]
 ) -> Iterator[str]:
     """Send a notification, open a tracker issue for each new problem, and close the issues of resolved ones.
 

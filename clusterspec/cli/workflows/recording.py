@@ -130,7 +130,7 @@ def _split_at_front_page(url: str, extras: dict[str, str]) -> tuple[str, str] | 
     return None
 
 
-def _choose_user(args: argparse.Namespace, inventory: inventories.Inventory, url: str) -> str:
+def _choose_user(args: argparse.Namespace, inventory: inventories.ParsedInventory, url: str) -> str:
     users = inventory.users or {}
     if args.user and args.user not in users:
         raise Failure(f"[users] has no {args.user}{parsing.suggest_similar(args.user, users)}")

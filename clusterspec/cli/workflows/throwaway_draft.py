@@ -11,7 +11,7 @@ from clusterspec.core import userfiles
 
 if TYPE_CHECKING:
     from clusterspec.bootstrap.throwaway.planning.draft import ThrowawayDraft
-    from clusterspec.target.inventory import Inventory
+    from clusterspec.target.inventory import ParsedInventory
 
 _COMMAND = ("pytest", "-m", "bootstrap", "--target=throwaway")
 _TRY = "  first run: "
@@ -57,7 +57,7 @@ def take_command(notes: list[str]) -> list[str]:
     return [*_COMMAND]
 
 
-def add_to_file(checkout: Path | None, existing: Inventory, file: Path) -> list[str]:
+def add_to_file(checkout: Path | None, existing: ParsedInventory, file: Path) -> list[str]:
     """Append the table to an inventory that lacks it. Return the notes; none if the file is unchanged."""
     from clusterspec.cli.discovery import completion
 

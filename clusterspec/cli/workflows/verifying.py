@@ -46,7 +46,7 @@ from clusterspec.reports.record import store
 from clusterspec.reports.record.model import Conclusion, Run, Scenario, Verdict
 from clusterspec.reports.text import console
 from clusterspec.target import credentials, kubeconfig
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.verify.gitops import delivery
 from clusterspec.verify.gitops.revision import GitHistory, TargetCommit
 from clusterspec.verify.memory import state_file
@@ -77,7 +77,7 @@ class _VerifyRequest:
     """
 
     args: argparse.Namespace
-    inventory: Inventory | None
+    inventory: ParsedInventory | None
     history: GitHistory
     target: TargetCommit | None
     forge: Forge | None

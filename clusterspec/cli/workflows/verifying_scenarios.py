@@ -28,7 +28,7 @@ from clusterspec.reports.text import console
 from clusterspec.runner.controller import RunController
 from clusterspec.runner.evidence import events
 from clusterspec.runner.scheduling import concurrency
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.verify import changes
 from clusterspec.verify.scenario_dependencies import ScenarioDependencies
 from clusterspec.verify.verdicts import relevance, verdict
@@ -60,7 +60,7 @@ class ScenarioRun:
 
 def run_with_inventory(
     args: argparse.Namespace,
-    inventory: Inventory,
+    inventory: ParsedInventory,
     comparison: Comparison,
     folder: Path,
     selection: Sequence[str] = (),

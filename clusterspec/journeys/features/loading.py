@@ -12,13 +12,13 @@ from clusterspec.check.diagnosis.scenario import Name
 from clusterspec.core.suites import list_files
 from clusterspec.journeys.features import feature_files, rows
 from clusterspec.journeys.features.gherkin import FeatureParser
-from clusterspec.target.inventory import Inventory, needs
+from clusterspec.target.inventory import ParsedInventory, needs
 
 ID_TAG_PREFIX = "id:"
 """Prefix of the tag with a scenario's permanent id."""
 
 
-def prepare_feature(file: Path, inventory: Callable[[], Inventory]) -> None:
+def prepare_feature(file: Path, inventory: Callable[[], ParsedInventory]) -> None:
     """Parse a feature before a module binds it, with the rows that the inventory generates.
 
     An outline without a row for this inventory is left out. pytest-bdd reports a file that is not valid Gherkin.
@@ -33,12 +33,12 @@ def prepare_feature(file: Path, inventory: Callable[[], Inventory]) -> None:
         features[str(file)] = feature
 
 
-def load_tags_by_id(folder: Path, inventory: Callable[[], Inventory]) -> dict[str, frozenset[str]]:
+def load_tags_by_id(folder: Path, inventory: Callable[[], ParsedInventory]) -> dict[str, frozenset[str]]:
     """The tags of every scenario that the feature files have for this inventory, by id."""
     return {str(name): tags for name, tags in load_tags_by_name(folder, inventory).items()}
 
 
-def load_tags_by_name(folder: Path, inventory: Callable[[], Inventory]) -> dict[Name, frozenset[str]]:
+def load_tags_by_name(folder: Path, inventory: Callable[[], ParsedInventory]) -> dict[Name, frozenset[str]]:
     """Return the tags of every scenario in the feature files, by full name."""
     tags_by_name: dict[Name, frozenset[str]] = {}
     for file in list_files(folder):
@@ -62,7 +62,7 @@ def load_tags_by_name(folder: Path, inventory: Callable[[], Inventory]) -> dict[
     return tags_by_name
 
 
-def _expand(outline: ScenarioTemplate, inventory: Callable[[], Inventory]) -> None:
+def _expand(outline: ScenarioTemplate, inventory: Callable[[], ParsedInventory]) -> None:
     seen: set[tuple[tuple[str, str], ...]] = set()
     for table in outline.examples:
         unique_rows = dict.fromkeys(rows.expand(table.tags, table.examples, inventory))

@@ -14,7 +14,7 @@ from pytest_bdd.parser import PARAM_RE, render_string
 
 from clusterspec.probes.products.application import Application
 from clusterspec.probes.products.catalogue import APPLICATIONS
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.model import Node
 from clusterspec.target.inventory.ordinals import ordinal
 
@@ -31,11 +31,11 @@ class RowSource:
     """
 
     names: frozenset[str]
-    values: Callable[[Inventory], list[Values]]
+    values: Callable[[ParsedInventory], list[Values]]
 
 
 def _make_application_source(predicate: Callable[[Application], bool]) -> RowSource:
-    def list_rows(_inventory: Inventory) -> list[Values]:
+    def list_rows(_inventory: ParsedInventory) -> list[Values]:
         return [
             {"party": application.name} for application in APPLICATIONS.values() if predicate(application)
         ]
@@ -43,7 +43,7 @@ def _make_application_source(predicate: Callable[[Application], bool]) -> RowSou
     return RowSource(frozenset({"party"}), list_rows)
 
 
-def _list_pool_rows(inventory: Inventory) -> list[Values]:
+def _list_pool_rows(inventory: ParsedInventory) -> list[Values]:
     when = {True: "automatically", False: "only on request"}
     row_values: list[Values] = [
         {"pool": pool.name, "when": when[pool.auto_assign]} for pool in inventory.pools
@@ -83,7 +83,7 @@ def kind_of(tags: Iterable[str]) -> str | None:
 
 
 def expand(
-    tags: Iterable[str], rows: Sequence[Sequence[str]], inventory: Callable[[], Inventory]
+    tags: Iterable[str], rows: Sequence[Sequence[str]], inventory: Callable[[], ParsedInventory]
 ) -> list[tuple[str, ...]]:
     """Expand an ``@each:`` table. Rows of other tables, or of an unknown kind, are returned unchanged."""
     source = ROW_SOURCES.get(kind_of(tags) or "")

@@ -29,7 +29,7 @@ from clusterspec.probes.waiting import (
     eventually,
     never_give_up,
 )
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 
 EXIT_PROGRAM_MISSING = 125
 """The exit status of a script that calls a missing program."""
@@ -79,7 +79,7 @@ class RestoreNamespace:
     def __init__(
         self,
         api: Api,
-        inventory: Inventory,
+        inventory: ParsedInventory,
         scratch: Scratch,
         in_pod: Callable[[str, str, str], Vantage],
         progress: Progress = NO_PROGRESS,

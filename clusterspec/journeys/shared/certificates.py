@@ -10,14 +10,14 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Acme, AcmeEnvironment, Planned
+from clusterspec.target.inventory import Acme, AcmeEnvironment, Inventory
 
 PORT = 443
 HandshakesByHost = Mapping[str, "Handshake | NetworkFailure"]
 
 
 @pytest.fixture
-def acme(inventory: Planned) -> Acme:
+def acme(inventory: Inventory) -> Acme:
     """The inventory's ACME settings: both environments, and which of them the cluster uses."""
     return inventory.acme
 

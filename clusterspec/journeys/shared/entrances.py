@@ -19,7 +19,7 @@ from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import routes
-from clusterspec.target.inventory import Inventory, Planned, signin
+from clusterspec.target.inventory import Inventory, ParsedInventory, signin
 from clusterspec.target.inventory.views import to_plain_inventory
 
 MAX_CONCURRENT_VISITS = 8
@@ -58,7 +58,7 @@ class Logins:
 
     websites: Sequence[Website]
     stranger: Stranger
-    inventory: Inventory
+    inventory: ParsedInventory
     unsupported: StopAsUnsupported
 
     @property
@@ -103,7 +103,7 @@ FollowLogins = Callable[[], Logins]
 
 @pytest.fixture
 def follow_logins(
-    inventory: Planned,
+    inventory: Inventory,
     api: Api,
     website_visitor: WebsiteClient,
     record: Recorder,

@@ -13,7 +13,7 @@ from clusterspec.probes.nodes import talos
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 ETCD = Ref("etcd", "", "")
 EtcdStates = dict[str, "Status | NetworkFailure"]
@@ -28,14 +28,14 @@ None for the default file.
 
 @pytest.fixture
 def etcd_certificates(
-    inventory: Planned, credential: CredentialFile, talosconfig: Path | None
+    inventory: Inventory, credential: CredentialFile, talosconfig: Path | None
 ) -> EtcdCredentials:
     """The client certificate of the inventory, or talosctl's configuration."""
     files = [credential(name) for name in inventory.etcd_credentials]
     return Certificates(*files) if files else talosconfig
 
 
-def read_states(workstation: Vantage, inventory: Planned, access: EtcdCredentials) -> EtcdStates:
+def read_states(workstation: Vantage, inventory: Inventory, access: EtcdCredentials) -> EtcdStates:
     """Query the status of all etcd members concurrently."""
     address_by_node = {node.name: str(node.address) for node in inventory.controlplanes}
     return map_concurrently(
@@ -50,7 +50,7 @@ def _read_status(workstation: Vantage, address: str, access: EtcdCredentials) ->
 
 
 def list_members(
-    workstation: Vantage, inventory: Planned, access: EtcdCredentials
+    workstation: Vantage, inventory: Inventory, access: EtcdCredentials
 ) -> tuple[Member, ...] | NetworkFailure:
     """Return the member list as reported by etcd on the first control-plane node."""
     address = str(inventory.controlplanes[0].address)

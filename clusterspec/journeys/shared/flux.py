@@ -21,7 +21,7 @@ from clusterspec.probes.gitops.ownership import Holdings
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Gitops, LeftOut, Planned
+from clusterspec.target.inventory import Gitops, Inventory, LeftOut
 from clusterspec.target.inventory.views import to_plain_inventory
 
 READERS_BY_KIND: Mapping[str, Callable[[Api], tuple[Reconciled, ...]]] = {
@@ -228,7 +228,7 @@ class ScratchFlux:
 
 
 @pytest.fixture(name="flux")
-def _flux(api: Api, inventory: Planned) -> Flux:
+def _flux(api: Api, inventory: Inventory) -> Flux:
     """The Flux installation that applies the platform's repository."""
     probe = to_plain_inventory(inventory).probe
     return Flux(

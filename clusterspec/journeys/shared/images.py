@@ -23,7 +23,7 @@ from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.workloads import registry, workload_images
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 PULL_POD_NAME = "puller"
 PULLED, ALREADY_PRESENT = "Pulled", "already present on machine"
@@ -85,14 +85,14 @@ class RegistryCache:
 
 
 @pytest.fixture
-def cache(workstation: Vantage, inventory: Planned, at_node: GetNodeVantage, acme: Acme) -> RegistryCache:
+def cache(workstation: Vantage, inventory: Inventory, at_node: GetNodeVantage, acme: Acme) -> RegistryCache:
     """The registry cache that the first worker is configured with."""
     node_mirrors = mirrors.read_registry_mirrors(at_node(inventory.workers[0].name))
     return RegistryCache(workstation, node_mirrors, acme.chosen.roots)
 
 
 @given("an image that neither the cache nor a node has", target_fixture="image")
-def unseen_image(cache: RegistryCache, inventory: Planned, api: Api, eventually: Wait) -> Image:
+def unseen_image(cache: RegistryCache, inventory: Inventory, api: Api, eventually: Wait) -> Image:
     """Return the first image in `registry.unseen` that is neither cached nor present on a node."""
     node_images = workload_images.list_node_images(api)
     unseen = [image for image in map(Image, inventory.registry.unseen) if image.reference not in node_images]
@@ -106,7 +106,7 @@ def unseen_image(cache: RegistryCache, inventory: Planned, api: Api, eventually:
 
 
 @when(parsers.re("a pod on (?P<where>the .+) uses this image"))
-def pod_uses_image(scratch: Scratch, inventory: Planned, image: Image, where: str) -> None:
+def pod_uses_image(scratch: Scratch, inventory: Inventory, image: Image, where: str) -> None:
     node = node_addresses.select_node(inventory, where).name
     scratch.apply("puller.yaml", name=PULL_POD_NAME, node=node, image=image.reference)
 

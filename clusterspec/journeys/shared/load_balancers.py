@@ -28,7 +28,7 @@ from clusterspec.probes.outcomes import NetworkFailure, TimedOut, Unreachable
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Completed, Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Node, Planned, Pool
+from clusterspec.target.inventory import Inventory, Node, Pool
 
 AUTO_ASSIGNED_POOL, INGRESS_POOL = "the auto-assigned pool", "the ingress pool"
 """The two pool roles. Steps select a pool by its role, because pool names differ between clusters."""
@@ -128,7 +128,7 @@ class LoadBalancers:
 
     api: Api
     scratch: Scratch
-    inventory: Planned
+    inventory: Inventory
     eventually: Wait
 
     def create(self, name: str, *, pods: str, pool: str | None = None) -> None:
@@ -230,7 +230,7 @@ class LoadBalancers:
 
 
 def await_announcing_node(
-    api: Api, inventory: Planned, eventually: Wait, service: Service, other_than: Collection[Node] = ()
+    api: Api, inventory: Inventory, eventually: Wait, service: Service, other_than: Collection[Node] = ()
 ) -> Node:
     """Wait until a node that is not in `other_than` announces a Service, and return that node.
 
@@ -248,7 +248,7 @@ def await_announcing_node(
 
 
 @pytest.fixture
-def load_balancers(api: Api, scratch: Scratch, inventory: Planned, eventually: Wait) -> LoadBalancers:
+def load_balancers(api: Api, scratch: Scratch, inventory: Inventory, eventually: Wait) -> LoadBalancers:
     """A manager for the scenario's LoadBalancer Services."""
     # Every such scenario needs an auto-assigned pool. Reading it marks the scenario unsupported if there is none.
     _ = inventory.auto_assigned

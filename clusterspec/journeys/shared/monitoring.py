@@ -19,7 +19,7 @@ from clusterspec.probes.observability.history import HistoryCache, VolumeReading
 from clusterspec.probes.observability.servers import Backend, Failed
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 CONFIG_CHECK_TIMEOUTS = Timeouts(within=10.0, every=2.0)
 """Short timeouts for configuration checks. Waiting for a scrape would not help, so they only allow for a reload."""
@@ -30,7 +30,7 @@ class Monitoring:
     """The monitoring Services in the inventory. Using one that is not listed makes the scenario unsupported."""
 
     api: Api
-    inventory: Planned
+    inventory: Inventory
     credential: CredentialFile
 
     @property
@@ -85,7 +85,7 @@ class Monitoring:
 
 
 @pytest.fixture
-def monitoring(api: Api, inventory: Planned, credential: CredentialFile) -> Monitoring:
+def monitoring(api: Api, inventory: Inventory, credential: CredentialFile) -> Monitoring:
     """The Services for metrics, alerts, logs, traces and dashboards."""
     return Monitoring(api, inventory, credential)
 
@@ -100,7 +100,7 @@ def past(remembered: Callable[..., Any]) -> HistoryCache:
 class RequirePrerequisite:
     """Checks a prerequisite that the reference platform has but other clusters may lack."""
 
-    inventory: Planned
+    inventory: Inventory
     unsupported: StopAsUnsupported
 
     def __call__(self, has: Callable[[], object], lack: str, *, promised: bool = False) -> None:
@@ -116,7 +116,7 @@ class RequirePrerequisite:
 
 
 @pytest.fixture
-def requires(inventory: Planned, unsupported: StopAsUnsupported) -> RequirePrerequisite:
+def requires(inventory: Inventory, unsupported: StopAsUnsupported) -> RequirePrerequisite:
     """Return a function that marks the scenario as unsupported if the cluster lacks an optional prerequisite."""
     return RequirePrerequisite(inventory, unsupported)
 

@@ -29,7 +29,7 @@ from clusterspec.probes.nameservers.transfer import Record, TransferOutcome
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 NXDOMAIN = "NXDOMAIN"
 
@@ -76,14 +76,16 @@ class NameServers:
 
 
 @pytest.fixture
-def names(workstation: Vantage, internet: Vantage, inventory: Planned, address_of: AddressOf) -> NameServers:
+def names(
+    workstation: Vantage, internet: Vantage, inventory: Inventory, address_of: AddressOf
+) -> NameServers:
     """The domain's name servers."""
     primary, vps = str(inventory.vips.dns), address_of("vps")
     return NameServers(inventory.cluster.domain, primary, vps, workstation, internet)
 
 
 @given("no wildcard answers for unknown names of the domain")
-def no_wildcard(workstation: Vantage, inventory: Planned, unsupported: StopAsUnsupported) -> None:
+def no_wildcard(workstation: Vantage, inventory: Inventory, unsupported: StopAsUnsupported) -> None:
     no_findings(findings := _find_wildcard(workstation, str(inventory.vips.dns), inventory.cluster.domain))
     if findings:
         unsupported(
@@ -101,7 +103,7 @@ def _find_wildcard(client: Vantage, server: str, domain: str) -> tuple[Finding, 
 
 @pytest.fixture
 def vantage_of(
-    workstation: Vantage, vps: Vantage, internet: Vantage, inventory: Planned, pod_on: GetNodeVantage
+    workstation: Vantage, vps: Vantage, internet: Vantage, inventory: Inventory, pod_on: GetNodeVantage
 ) -> VantageOf:
     """Return a function that maps a step's wording, such as "a pod on the first worker", to a vantage point."""
     vantages = {"the operator's workstation": workstation, "the VPS": vps, "the public internet": internet}
@@ -131,7 +133,7 @@ def speaking(unsupported: StopAsUnsupported) -> RequireDnsProtocol:
 
 
 @pytest.fixture
-def powerdns_pod(api: Api, inventory: Planned) -> Callable[[], Pod]:
+def powerdns_pod(api: Api, inventory: Inventory) -> Callable[[], Pod]:
     """``powerdns_pod()``: the pod behind the DNS VIP."""
     return lambda: powerdns.find_ready_pod(
         api, inventory.services["powerdns"].namespace, str(inventory.vips.dns)
@@ -150,13 +152,13 @@ def in_powerdns(powerdns_pod: Callable[[], Pod], in_pod: GetPodVantage) -> Calla
 
 
 @pytest.fixture
-def zone_records(in_powerdns: Callable[[], Vantage], inventory: Planned) -> ZoneRecords:
+def zone_records(in_powerdns: Callable[[], Vantage], inventory: Inventory) -> ZoneRecords:
     """``zone_records()``: the domain's records in PowerDNS' database."""
     return lambda: powerdns.read_records(in_powerdns(), inventory.cluster.domain)
 
 
 @pytest.fixture
-def within_refresh(inventory: Planned, timeouts: TimeoutsByName) -> Timeouts:
+def within_refresh(inventory: Inventory, timeouts: TimeoutsByName) -> Timeouts:
     """The timeout for a change to reach the VPS: the SOA's refresh interval and the time of a transfer."""
     return Timeouts(within=inventory.dns.refresh + timeouts["zone_transfer"].within, every=0.5)
 
@@ -187,7 +189,7 @@ class PublishedIngress:
 class PublishIngress:
     """Creates Ingresses, whose hosts external-dns publishes."""
 
-    def __init__(self, scratch: Scratch, inventory: Planned) -> None:
+    def __init__(self, scratch: Scratch, inventory: Inventory) -> None:
         self._scratch, self._inventory = scratch, inventory
 
     def __call__(self, name: str, count: int = 1, *, beside: tuple[str, ...] = ()) -> PublishedIngress:
@@ -201,7 +203,7 @@ class PublishIngress:
 
 
 @pytest.fixture
-def publish_ingress(scratch: Scratch, inventory: Planned) -> PublishIngress:
+def publish_ingress(scratch: Scratch, inventory: Inventory) -> PublishIngress:
     """Create Ingresses whose hosts external-dns publishes."""
     return PublishIngress(scratch, inventory)
 
@@ -270,7 +272,7 @@ def is_nxdomain(answer: Answer | NetworkFailure) -> bool:
 
 
 def await_zone_replication(
-    eventually: Wait, names: NameServers, inventory: Planned, timeouts: Timeouts
+    eventually: Wait, names: NameServers, inventory: Inventory, timeouts: Timeouts
 ) -> object:
     """Wait until the VPS has at least the primary's current serial, and return its replication state."""
     target_serial, first_seen = names.soa(names.at_primary).serial, SYSTEM_CLOCK.now()
@@ -288,7 +290,7 @@ def await_zone_replication(
 
 
 def _measure_replication_lag(
-    names: NameServers, inventory: Planned, target_serial: int, first_seen: float
+    names: NameServers, inventory: Inventory, target_serial: int, first_seen: float
 ) -> ReplicationState | Answer | NetworkFailure:
     """Return the VPS's replication state relative to `target_serial`, or its raw response if that has no SOA record."""
     answer = names.at_vps(names.domain, "SOA")

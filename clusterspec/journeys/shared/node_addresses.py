@@ -6,7 +6,7 @@ import pytest
 
 from clusterspec.journeys.wiring import StopAsUnsupported
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Node, Planned, VantageName
+from clusterspec.target.inventory import Inventory, Node, VantageName
 
 AddressOf = Callable[[VantageName], str]
 RequireProgram = Callable[[Vantage, str], Vantage]
@@ -14,7 +14,7 @@ _FIND_PROGRAM = 'command -v "$1" >/dev/null || exit 1'
 
 
 @pytest.fixture
-def address_of(inventory: Planned) -> AddressOf:
+def address_of(inventory: Inventory) -> AddressOf:
     """Return a function that gives a vantage point's IP address as other machines see it.
 
     If the inventory has no such address, the scenario is marked as unsupported.
@@ -37,7 +37,7 @@ def having(unsupported: StopAsUnsupported) -> RequireProgram:
     return require_program
 
 
-def select_node(inventory: Planned, words: str) -> Node:
+def select_node(inventory: Inventory, words: str) -> Node:
     """Return the node described by a phrase such as "the first control-plane node" or "the last worker".
 
     Raises LeftOut if the inventory has no such node.
@@ -46,7 +46,7 @@ def select_node(inventory: Planned, words: str) -> Node:
     return (inventory.workers if role == "worker" else inventory.controlplanes).called(ordinal)
 
 
-def select_node_for_pod(inventory: Planned, words: str) -> Node:
+def select_node_for_pod(inventory: Inventory, words: str) -> Node:
     """Like `select_node`, but for starting a pod: control-plane nodes that run applications count as workers."""
     ordinal, role = words.removeprefix("the ").split(" ", 1)
     return inventory.pod_nodes.called(ordinal) if role == "worker" else select_node(inventory, words)

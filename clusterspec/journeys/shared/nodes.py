@@ -5,10 +5,10 @@ from clusterspec.core.kube.fields import name_of
 from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Node
 from clusterspec.probes.kubernetes import Api
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 
-def present_nodes(api: Api, inventory: Planned) -> tuple[Node, ...]:
+def present_nodes(api: Api, inventory: Inventory) -> tuple[Node, ...]:
     """Return the cluster's nodes, except optional nodes that the scenario's inventory does not list.
 
     An optional node matches `cluster.optional_nodes` and is allowed to be offline.

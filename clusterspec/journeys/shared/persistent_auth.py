@@ -16,7 +16,7 @@ from clusterspec.journeys.shared.record import Recorder
 from clusterspec.journeys.wiring import CredentialFile, Provider
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Pair
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.views import to_plain_inventory
 
 LAYER_00 = Ref("Layer", "", "00")
@@ -25,7 +25,7 @@ _MISSING_CREDENTIALS_ADVICE = (
 )
 
 
-def has_layer_00(inventory: Planned) -> bool:
+def has_layer_00(inventory: Inventory) -> bool:
     """Return whether the cluster is required to have a layer 00 and SealedSecrets.
 
     Both are optional only if the user rebuilds the cluster with custom commands (`rebuild.destroy` is set) and
@@ -65,20 +65,20 @@ class Layer00:
         )
 
 
-def _read_layer_00(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
+def _read_layer_00(inventory: Inventory, credential: CredentialFile, provider: Provider) -> Layer00:
     has_pair = {"sealing_certificate", "sealing_key"} <= set(inventory.credentials)
     return Layer00(read_sealing_pair(credential) if has_pair else None, provider.persistent())
 
 
 @pytest.fixture
-def layer_00_before(inventory: Planned, credential: CredentialFile, provider: Provider) -> Layer00:
+def layer_00_before(inventory: Inventory, credential: CredentialFile, provider: Provider) -> Layer00:
     """Layer 00 at the start of the scenario."""
     return _read_layer_00(inventory, credential, provider)
 
 
 @then("layer 00 is unchanged")
 def layer_00_is_unchanged(
-    inventory: Planned,
+    inventory: Inventory,
     credential: CredentialFile,
     provider: Provider,
     layer_00_before: Layer00,

@@ -10,12 +10,12 @@ from clusterspec.journeys.subjects import CLUSTER, blaming_last_poll, first_mism
 from clusterspec.journeys.wiring import Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 
 @given("every node of the inventory is Ready")
 @then("every node of the inventory is Ready")
-def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
+def every_node_is_ready(eventually: Wait, api: Api, inventory: Inventory) -> None:
     expected_readiness = {node.name: True for node in inventory.nodes}
     with blaming_last_poll(
         NODE_STATE_DIFFERS, lambda ready: first_mismatch_ref("Node", ready, expected_readiness)
@@ -29,7 +29,7 @@ def every_node_is_ready(eventually: Wait, api: Api, inventory: Planned) -> None:
 
 
 @then("every node of the inventory is Ready again")
-def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Planned, power: Outages) -> None:
+def every_node_is_ready_again(eventually: Wait, api: Api, inventory: Inventory, power: Outages) -> None:
     # After a short outage, the API may still show the Ready status from before the power cut. `power.outdated()`
     # lists such stale statuses, so wait until it is empty too.
     expected_readiness = {node.name: True for node in inventory.nodes}

@@ -17,7 +17,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.workloads.workload_images import image_of
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 
 @dataclass(frozen=True, slots=True)
@@ -38,7 +38,7 @@ class EchoPods:
 
 
 @pytest.fixture
-def pod_image(api: Api, inventory: Planned) -> str:
+def pod_image(api: Api, inventory: Inventory) -> str:
     """The image for test pods. It is the probe DaemonSet's image, which has BusyBox and is already on every node."""
     return image_of(api, inventory.probe.namespace, inventory.probe.daemonset)
 
@@ -70,5 +70,5 @@ def start_greeters(scratch: Scratch, api: Api, pod_image: str, eventually: Wait)
 
 @given("an echo pod runs on every node of the inventory", target_fixture="greeters")
 @when("an echo pod is started on every node of the inventory", target_fixture="greeters")
-def greeters_everywhere(start_greeters: StartEchoPods, inventory: Planned) -> EchoPods:
+def greeters_everywhere(start_greeters: StartEchoPods, inventory: Inventory) -> EchoPods:
     return start_greeters([node.name for node in inventory.nodes])

@@ -13,7 +13,7 @@ from clusterspec.journeys.rules.shared import POWER_NOT_SWITCHED
 from clusterspec.journeys.shared import node_addresses
 from clusterspec.journeys.subjects import first_mismatch_ref
 from clusterspec.journeys.wiring import Power
-from clusterspec.target.inventory import Node, Planned
+from clusterspec.target.inventory import Inventory, Node
 
 
 class Outages(Power, Protocol):
@@ -25,12 +25,12 @@ class Outages(Power, Protocol):
 
 
 @when(parsers.re(r"(?P<which>the \w+ (control-plane node|worker)) is powered off"), target_fixture="switched")
-def switch_off_one(power: Power, inventory: Planned, which: str) -> tuple[Node, ...]:
+def switch_off_one(power: Power, inventory: Inventory, which: str) -> tuple[Node, ...]:
     return switch_power(power, (node_addresses.select_node(inventory, which),), "off")
 
 
 @when("two control-plane nodes are powered off", target_fixture="switched")
-def switch_off_two(power: Power, inventory: Planned) -> tuple[Node, ...]:
+def switch_off_two(power: Power, inventory: Inventory) -> tuple[Node, ...]:
     return switch_power(power, (inventory.controlplanes[1], inventory.controlplanes[2]), "off")
 
 

@@ -14,7 +14,7 @@ from clusterspec.journeys.shared.record import Recorder
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.workloads import products
 from clusterspec.probes.workloads.products import Running
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 _PRODUCT = rf"(?P<product>{'|'.join(products.IMAGES)})"
 
@@ -32,7 +32,7 @@ def ready_pods(api: Api, record: Recorder, product: str) -> tuple[Running, ...]:
     return pods
 
 
-def host_of(inventory: Planned, service: str) -> str:
+def host_of(inventory: Inventory, service: str) -> str:
     """Return a service's hostname from the inventory, or "<service>.<cluster domain>" if none is configured."""
     name = re.sub(r"[^a-z]+", "-", service.lower())
     settings = inventory.services.get(name)

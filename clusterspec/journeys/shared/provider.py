@@ -27,7 +27,7 @@ from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Acme, Planned, RelyingParty
+from clusterspec.target.inventory import Acme, Inventory, RelyingParty
 
 TokenExchangeResult = Tokens | RefusedExchange | NetworkFailure
 
@@ -107,7 +107,7 @@ class GetOidcClient:
 
     def __init__(
         self,
-        inventory: Planned,
+        inventory: Inventory,
         internet: Vantage,
         acme: Acme,
         credential: CredentialFile,
@@ -149,7 +149,7 @@ class GetOidcClient:
 
 @pytest.fixture
 def as_client(
-    inventory: Planned,
+    inventory: Inventory,
     internet: Vantage,
     acme: Acme,
     credential: CredentialFile,

@@ -12,7 +12,7 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.journeys.rules.shared import NONE_EXISTS
 from clusterspec.journeys.wiring import AddObservation, StopAsUnsupported
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 WORKSTATION = "the operator's workstation"
 FINDINGS_FILTER = ContextVar[Callable[[Iterable[Finding]], Iterable[Finding]]]("counting", default=iter)
@@ -55,7 +55,7 @@ class RequireSome(Protocol):
 
 
 @pytest.fixture
-def some(inventory: Planned, unsupported: StopAsUnsupported) -> RequireSome:
+def some(inventory: Inventory, unsupported: StopAsUnsupported) -> RequireSome:
     """Return a guard that keeps a scenario from passing with nothing to check: `some("Ingress", ingresses)`."""
 
     def require_some[T](kind: str, found: T) -> T:

@@ -26,7 +26,7 @@ from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts
-from clusterspec.target.inventory import Acme, Identity, Planned, RelyingParty
+from clusterspec.target.inventory import Acme, Identity, Inventory, RelyingParty
 
 
 @dataclass(frozen=True, slots=True)
@@ -171,7 +171,7 @@ class GetSsoApplication:
 
     def __init__(
         self,
-        inventory: Planned,
+        inventory: Inventory,
         internet: Vantage,
         acme: Acme,
         credential: CredentialFile,
@@ -204,7 +204,7 @@ class GetSsoApplication:
 
 @pytest.fixture
 def relying_party(
-    inventory: Planned,
+    inventory: Inventory,
     internet: Vantage,
     acme: Acme,
     credential: CredentialFile,
@@ -241,7 +241,7 @@ class SignIn:
 
 
 @pytest.fixture
-def sign_in(inventory: Planned, record: Recorder) -> SignIn:
+def sign_in(inventory: Inventory, record: Recorder) -> SignIn:
     """``sign_in(party, person)``: sign a user in at the identity provider."""
     return SignIn(inventory.identity, record)
 
@@ -250,7 +250,7 @@ AwaitCodeExpiry = Callable[[float], None]
 
 
 @pytest.fixture
-def expire(inventory: Planned, eventually: Wait) -> AwaitCodeExpiry:
+def expire(inventory: Inventory, eventually: Wait) -> AwaitCodeExpiry:
     """Return a function that waits until an authorization code has expired, given the time when it was issued."""
     lifetime = inventory.identity.code_lifetime
 

@@ -18,7 +18,7 @@ from clusterspec.journeys.steps import placeholders
 from clusterspec.journeys.wiring import Target
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
-from clusterspec.target.inventory import Inventory, LeftOut, Planned, needs
+from clusterspec.target.inventory import Inventory, LeftOut, ParsedInventory, needs
 from clusterspec.target.inventory.views import to_plain_inventory
 from clusterspec.target.inventory.write import flatten_inventory
 
@@ -46,7 +46,7 @@ def capture_argument(name: str) -> str:
 class Sentence:
     """Resolves a step's arguments against this cluster's inventory."""
 
-    inventory: Planned
+    inventory: Inventory
     target: Target
     values: dict[str, object] = field(default_factory=dict[str, object], compare=False)
     """The values that the scenario's library steps have saved, and `unique`. It contains no secrets."""
@@ -123,7 +123,7 @@ class Sentence:
         )
 
 
-def get_inventory_value(inventory: Inventory, key: str) -> str:
+def get_inventory_value(inventory: ParsedInventory, key: str) -> str:
     """Return the value of a dotted key as text. Raises as `Sentence.text`."""
     plain_inventory = to_plain_inventory(inventory)
     values = {f"users.{name}.username": name for name in inventory.users}
@@ -148,13 +148,13 @@ def _lowercase_host(authority: str) -> str:
 
 
 @pytest.fixture
-def sentence(inventory: Planned, target: Target) -> Sentence:
+def sentence(inventory: Inventory, target: Target) -> Sentence:
     """Return the resolver for step arguments."""
     return Sentence(inventory, target)
 
 
 @pytest.fixture
-def trusted_roots(inventory: Planned) -> Path | None:
+def trusted_roots(inventory: Inventory) -> Path | None:
     """The CA file for verifying websites, from the inventory's `[acme]` table, or None for the system trust store."""
     try:
         return inventory.acme.chosen.roots

@@ -6,7 +6,7 @@ from typing import Protocol
 import pytest
 
 from clusterspec.journeys.wiring import StopAsUnsupported
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 
 class NamespacesOf(Protocol):
@@ -18,7 +18,7 @@ class NamespacesOf(Protocol):
 
 
 @pytest.fixture
-def namespaces_of(inventory: Planned, unsupported: StopAsUnsupported) -> NamespacesOf:
+def namespaces_of(inventory: Inventory, unsupported: StopAsUnsupported) -> NamespacesOf:
     """Find the namespaces of services; if the inventory has none of them, the scenario is *unsupported*."""
 
     def namespaces(*services: str) -> Mapping[str, str]:

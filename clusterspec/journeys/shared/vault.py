@@ -17,7 +17,7 @@ from clusterspec.probes.outcomes import NetworkFailure, TimedOut
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import Member, Peer, State, VaultClient
 from clusterspec.probes.together import map_concurrently
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 
 VAULT = Ref("Vault", "", "")
 VaultStates = Mapping[str, "Member | NetworkFailure"]
@@ -166,7 +166,7 @@ def find_not_unsealed(states: VaultStates) -> dict[str, str]:
 
 @given("all Vault servers are running and unsealed")
 @then("all Vault servers are running and unsealed")
-def all_are_unsealed(vault_servers: VaultServers, inventory: Planned, eventually: Wait) -> None:
+def all_are_unsealed(vault_servers: VaultServers, inventory: Inventory, eventually: Wait) -> None:
     with blaming(VAULT_SERVERS_DIFFER, VAULT):
         assert len(vault_servers.names) == inventory.vault.servers, (
             f"Vault has {len(vault_servers.names)} servers ({format_value(vault_servers.names)}); the "

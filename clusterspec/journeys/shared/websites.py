@@ -29,7 +29,7 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import MAX_BODY_BYTES, fail_if_stalled
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
-from clusterspec.target.inventory import Acme, Planned
+from clusterspec.target.inventory import Acme, Inventory
 
 CLIENT_ERRORS, UNAUTHORIZED, SERVER_ERRORS = 400, 401, 500
 UP = "up"
@@ -69,7 +69,7 @@ class Websites:
     pages: Mapping[str, str] = field(default_factory=dict[str, str])
 
     @classmethod
-    def of(cls, ingresses: tuple[Ingress, ...], inventory: Planned) -> Websites:
+    def of(cls, ingresses: tuple[Ingress, ...], inventory: Inventory) -> Websites:
         """Collect the websites of an inventory and of these Ingresses."""
         services = [service for service in inventory.services.values() if service.host]
         texts = {str(service.host): service.answer for service in services if service.answer}
@@ -186,7 +186,7 @@ class MakeWebsites:
     """Creates websites for the scenario: an Ingress, a Service and an echo pod."""
 
     def __init__(
-        self, scratch: Scratch, start_greeters: StartEchoPods, inventory: Planned, acme: Acme
+        self, scratch: Scratch, start_greeters: StartEchoPods, inventory: Inventory, acme: Acme
     ) -> None:
         self._scratch, self._start, self._inventory, self._acme = scratch, start_greeters, inventory, acme
         self._echo_pods: EchoPods | None = None
@@ -216,7 +216,7 @@ class MakeWebsites:
 
 @pytest.fixture
 def make_website(
-    scratch: Scratch, start_greeters: StartEchoPods, inventory: Planned, acme: Acme
+    scratch: Scratch, start_greeters: StartEchoPods, inventory: Inventory, acme: Acme
 ) -> MakeWebsites:
     """Create websites for the scenario."""
     return MakeWebsites(scratch, start_greeters, inventory, acme)
@@ -278,14 +278,14 @@ def request_at(vantage: Vantage, address: str, host: str, path: str = "/") -> Re
 
 
 @pytest.fixture
-def unknown_host(inventory: Planned) -> str:
+def unknown_host(inventory: Inventory) -> str:
     """A random hostname that no Ingress serves. It is two labels below the domain, so no wildcard Ingress matches."""
     return f"unknown.{secrets.token_hex(4)}.{inventory.cluster.domain}"
 
 
 @pytest.fixture
 def own_answers(
-    workstation: Vantage, inventory: Planned, websites: Websites, unknown_host: str, record: Recorder
+    workstation: Vantage, inventory: Inventory, websites: Websites, unknown_host: str, record: Recorder
 ) -> ResponseClassifier:
     """Return a classifier that separates the websites' responses from the ingress controller's default."""
     vip = Pinned(workstation, str(inventory.vips.ingress))
@@ -309,6 +309,6 @@ def resolves_to(answer: Answer | NetworkFailure, address: str) -> bool:
 
 
 @given("the websites of the cluster", target_fixture="websites")
-def websites_of_the_cluster(api: Api, inventory: Planned, record: Recorder, some: RequireSome) -> Websites:
+def websites_of_the_cluster(api: Api, inventory: Inventory, record: Recorder, some: RequireSome) -> Websites:
     all_routes = record("the Ingresses of the cluster", routes.list_http_routes(api))
     return Websites.of(some("Ingress or route", all_routes), inventory)

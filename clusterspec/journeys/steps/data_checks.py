@@ -71,11 +71,11 @@ def find_final_refusal(window: Window, seconds: float) -> Refusal | None:
         for write in record.writes
         if write is refusal.write or (write.failure and refusal.write.repeats(write))
     )
-    patience = min(seconds, _MAX_RETRY_SECONDS if refusal.may_be_retried else interactions.QUIET_SECONDS)
+    base_wait = min(seconds, _MAX_RETRY_SECONDS if refusal.may_be_retried else interactions.QUIET_SECONDS)
     since = max(first.ended_at, refusal.alert.time if refusal.alert and not refusal.may_be_retried else 0)
     return (
         refusal
-        if time.time() >= max(since, window.activity.acted_at) + deadlines.scale_timeout(patience)
+        if time.time() >= max(since, window.activity.acted_at) + deadlines.scale_timeout(base_wait)
         else None
     )
 

@@ -27,7 +27,7 @@ class Evaluation:
 def get_timeouts(journey: Journey, within: str | None, default: str = "service_answers") -> Timeouts:
     """Return the limit of a step's "within …" clause, or else the inventory's timeout named `default`."""
     limit = journey.sentence.timeouts(within, default)
-    return journey.sentence.inventory.patience[limit] if isinstance(limit, str) else limit
+    return journey.sentence.inventory.timeouts[limit] if isinstance(limit, str) else limit
 
 
 def format_excerpt(journey: Journey, text: str) -> str:

@@ -17,7 +17,7 @@ from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.secret_stores import external_secrets, sealed_secrets
 from clusterspec.probes.workloads.workload_images import image_of
-from clusterspec.target.inventory import Pool, Strict
+from clusterspec.target.inventory import Pool, StrictInventory
 from clusterspec.target.inventory.cni import Cilium
 from clusterspec.target.target import Target
 
@@ -148,7 +148,7 @@ def _find_website_service(target: Target) -> str:
     raise LookupError(f"namespace {namespace} has no Ingress")
 
 
-def _strip_zone(inventory: Strict, host: str) -> str:
+def _strip_zone(inventory: StrictInventory, host: str) -> str:
     return host.removesuffix(inventory.cluster.domain).rstrip(".") or "@"
 
 
@@ -158,7 +158,7 @@ def _get_pod_cidr(target: Target, node: str) -> str:
     raise LookupError(f"node {node} has no pod CIDR")
 
 
-def _get_inventory_value(inventory: Strict, name: str) -> Any:
+def _get_inventory_value(inventory: StrictInventory, name: str) -> Any:
     value: Any = inventory
     for key in name.split("."):
         table: Any = value
@@ -172,7 +172,7 @@ def _get_inventory_value(inventory: Strict, name: str) -> Any:
     return value
 
 
-def _find_pool(inventory: Strict, address: IPv4Address | None = None) -> Pool:
+def _find_pool(inventory: StrictInventory, address: IPv4Address | None = None) -> Pool:
     """Return the pool that contains the address or, by default, the first pool with auto-assignment."""
     for pool in inventory.pools:
         if any(address in address_range for address_range in pool.addresses) if address else pool.auto_assign:
@@ -180,23 +180,23 @@ def _find_pool(inventory: Strict, address: IPv4Address | None = None) -> Pool:
     raise LookupError(f"the inventory has no address pool with {address or 'auto_assign'}")
 
 
-def _halve_pool_range(inventory: Strict) -> str:
+def _halve_pool_range(inventory: StrictInventory) -> str:
     address_range = _find_pool(inventory).addresses[0]
     return f"{address_range.first}-{address_range.first + (int(address_range.last) - int(address_range.first)) // 2}"
 
 
-def _get_cilium_settings(inventory: Strict) -> Cilium:
+def _get_cilium_settings(inventory: StrictInventory) -> Cilium:
     """Return the Cilium settings, or the defaults, so that a fault can report which object is missing."""
     return inventory.cni.cilium or Cilium(replaces_kube_proxy=False)
 
 
-def _pick_unrouted_range(inventory: Strict) -> str:
+def _pick_unrouted_range(inventory: StrictInventory) -> str:
     end = inventory.routes.advertised.broadcast_address
     return f"{end + 9}-{end + 29}"
 
 
 # The placeholders that are computed from the inventory alone. A pool is a MetalLB address pool.
-_DERIVED: Mapping[str, Callable[[Strict], object]] = {
+_DERIVED: Mapping[str, Callable[[StrictInventory], object]] = {
     "spare": lambda inventory: inventory.cluster.node_network[-2],  # an unused address of the node network
     "prefix": lambda inventory: inventory.cluster.node_network.prefixlen,  # the node network's prefix length
     "tailnet gateway": lambda _inventory: GATEWAY_TAILNET_IP,

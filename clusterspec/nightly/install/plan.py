@@ -14,7 +14,7 @@ from pathlib import Path
 from clusterspec.core import suites
 from clusterspec.nightly import feature_monitors, heartbeat, schedules, session
 from clusterspec.nightly.profiles import FREQUENT_PROFILES, PROFILES
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.nightly import Nightly
 from clusterspec.target.inventory.problem import UserError
 
@@ -47,7 +47,7 @@ class InstallPlan:
 
     """
 
-    inventory: Inventory
+    inventory: ParsedInventory
     file: Path
     name: str
     profile: str = "conformance"

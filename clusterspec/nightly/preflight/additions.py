@@ -13,13 +13,13 @@ from pytest_bdd.parser import FeatureParser, ScenarioTemplate
 from clusterspec.core import paths, suites
 from clusterspec.journeys.features import rows
 from clusterspec.reports.evaluation.run_evaluation import PLANNED
-from clusterspec.target.inventory import Inventory, needs
+from clusterspec.target.inventory import ParsedInventory, needs
 from clusterspec.target.inventory.errors import MISSING_KEY_PREFIX
 
 _MISSING_PROGRAM_SUFFIX = "(out_of_reach.programs)"
 
 
-def find_best_addition(inventory: Inventory) -> tuple[str, int] | None:
+def find_best_addition(inventory: ParsedInventory) -> tuple[str, int] | None:
     """Find the prerequisite that is the only obstacle for the most conformance scenarios.
 
     Return a message that names the prerequisite and the number of those scenarios, or None if there is none. Only
@@ -38,7 +38,7 @@ def find_best_addition(inventory: Inventory) -> tuple[str, int] | None:
     return None
 
 
-def _iter_requirements(inventory: Inventory) -> Iterator[tuple[str, ...]]:
+def _iter_requirements(inventory: ParsedInventory) -> Iterator[tuple[str, ...]]:
     for file in sorted(suites.Suite(paths.ROOT).features.rglob("*.feature")):
         feature = FeatureParser(str(file.parent), file.name).parse()
         for scenario in feature.scenarios.values():
@@ -47,7 +47,9 @@ def _iter_requirements(inventory: Inventory) -> Iterator[tuple[str, ...]]:
                     yield needs.parse_needs(tags, row)
 
 
-def _iter_rows(scenario: ScenarioTemplate, inventory: Inventory) -> Iterator[tuple[set[str], dict[str, str]]]:
+def _iter_rows(
+    scenario: ScenarioTemplate, inventory: ParsedInventory
+) -> Iterator[tuple[set[str], dict[str, str]]]:
     """Yield the tags and values of each example row. A plain scenario has one row without values."""
     tags = scenario.tags | scenario.feature.tags | (scenario.rule.tags if scenario.rule else set[str]())
     if not scenario.examples:

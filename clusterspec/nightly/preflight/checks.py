@@ -23,7 +23,7 @@ from clusterspec.reports import rbac as rights
 from clusterspec.reports.rbac import Permission
 from clusterspec.target import credentials, vantages
 from clusterspec.target.existing import ExistingProvider
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.power import CommandPower
 
@@ -53,7 +53,7 @@ class Check:
     change: str = ""
     uses: frozenset[str] = frozenset()
     rights: frozenset[str] = frozenset()
-    without: Inventory | None = None
+    without: ParsedInventory | None = None
     after: str = ""
 
     def find_blocked_scenarios(self, specification: Specification) -> frozenset[str]:
@@ -88,7 +88,7 @@ class PreflightResult:
     is_unknown: bool = False
 
 
-def run(inventory: Inventory) -> tuple[PreflightResult, ...]:
+def run(inventory: ParsedInventory) -> tuple[PreflightResult, ...]:
     """Run all checks. Omit the results of checks that depend on a failed one."""
     results = map_concurrently(_run_check, tuple(_build_checks(inventory)))
     failed_names = {check.name for check, result in results.items() if result.wrong}
@@ -114,7 +114,7 @@ def _run_check(check: Check) -> PreflightResult:
     return PreflightResult(check)
 
 
-def _build_checks(inventory: Inventory) -> Iterator[Check]:
+def _build_checks(inventory: ParsedInventory) -> Iterator[Check]:
     vantage_points = vantages.open_all(inventory)
     yield Check(_API_CHECK_NAME, ExistingProvider(inventory).check, uses=frozenset({"api", "target"}))
     yield from _build_vantage_checks(inventory, vantage_points)
@@ -177,7 +177,7 @@ def _require_staging_ca() -> None:
         )
 
 
-def _build_vantage_checks(inventory: Inventory, vantage_points: dict[str, Vantage]) -> Iterator[Check]:
+def _build_vantage_checks(inventory: ParsedInventory, vantage_points: dict[str, Vantage]) -> Iterator[Check]:
     for name, vantage in vantage_points.items():
         spec = inventory.vantages[name]  # pyright: ignore[reportArgumentType] - the same names
         if spec.kind != "local":
@@ -213,7 +213,7 @@ def _build_program_check(program: RequiredProgram, vantage: Vantage) -> Check:
     )
 
 
-def _build_credential_checks(inventory: Inventory, api: Api) -> Iterator[Check]:
+def _build_credential_checks(inventory: ParsedInventory, api: Api) -> Iterator[Check]:
     for name, credential in inventory.credentials.items():
         if name != inventory.cluster.kubeconfig:
             others = {key: value for key, value in inventory.credentials.items() if key != name}
@@ -256,7 +256,7 @@ def _require_permissions(api: Api, permissions: frozenset[str]) -> None:
         raise Denied(frozenset(denied))
 
 
-def _require_probe_pods(inventory: Inventory, api: Api) -> None:
+def _require_probe_pods(inventory: ParsedInventory, api: Api) -> None:
     pods = vantages.probe_pods(api, inventory.probe) if inventory.probe else {}
     if missing := [node.name for node in inventory.nodes if node.name not in pods]:
         raise FileNotFoundError(f"no probe pod is ready on {', '.join(missing)}")

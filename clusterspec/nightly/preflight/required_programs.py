@@ -3,7 +3,7 @@
 from collections.abc import Callable
 from dataclasses import dataclass
 
-from clusterspec.target.inventory import Inventory, VantageName
+from clusterspec.target.inventory import ParsedInventory, VantageName
 
 
 @dataclass(frozen=True, slots=True)
@@ -22,7 +22,7 @@ class RequiredProgram:
     place: VantageName
     package: str
     uses: frozenset[str]
-    when: Callable[[Inventory], bool] = lambda _inventory: True
+    when: Callable[[ParsedInventory], bool] = lambda _inventory: True
 
 
 def _define_program(
@@ -30,7 +30,7 @@ def _define_program(
     vantage_name: VantageName,
     used_by: str,
     package: str = "",
-    when: Callable[[Inventory], bool] = lambda _inventory: True,
+    when: Callable[[ParsedInventory], bool] = lambda _inventory: True,
 ) -> RequiredProgram:
     return RequiredProgram(name, vantage_name, package or name, frozenset(used_by.split()), when)
 

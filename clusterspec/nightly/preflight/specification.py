@@ -16,7 +16,7 @@ from clusterspec.core import suites
 from clusterspec.core.text import take_end
 from clusterspec.reports.rbac import load_recorded_permissions
 from clusterspec.reports.record.api_permissions import get_optional_permissions
-from clusterspec.target.inventory import Inventory, needs
+from clusterspec.target.inventory import ParsedInventory, needs
 from clusterspec.target.inventory.problem import UserError
 
 
@@ -43,7 +43,7 @@ class Needs:
 class Specification:
     """All scenarios by name, and the inventory for which they were collected."""
 
-    inventory: Inventory
+    inventory: ParsedInventory
     scenarios: Mapping[str, Needs]
 
     @cached_property
@@ -51,7 +51,7 @@ class Specification:
         """The reason for each scenario that the inventory does not support."""
         return self._find_unsupported(self.inventory)
 
-    def _find_unsupported(self, inventory: Inventory) -> Mapping[str, str]:
+    def _find_unsupported(self, inventory: ParsedInventory) -> Mapping[str, str]:
         capabilities = inventory.capabilities.granted()
         reasons = {
             name: needs.explain_missing_capability(capabilities, scenario.requires)
@@ -60,7 +60,7 @@ class Specification:
         }
         return {name: reason for name, reason in reasons.items() if reason}
 
-    def find_newly_unsupported(self, inventory: Inventory) -> frozenset[str]:
+    def find_newly_unsupported(self, inventory: ParsedInventory) -> frozenset[str]:
         """Return the scenarios that would become unsupported with this reduced inventory."""
         return frozenset(self._find_unsupported(inventory).keys() - self.unsupported.keys())
 
@@ -107,7 +107,7 @@ class Specification:
 class ScenarioCollector:
     """Collects the scenarios in a subprocess that starts immediately. ``selection`` holds pytest options."""
 
-    def __init__(self, inventory: Inventory, file: Path, *selection: str) -> None:
+    def __init__(self, inventory: ParsedInventory, file: Path, *selection: str) -> None:
         self._inventory = inventory
         self._folder = tempfile.TemporaryDirectory(prefix="clusterspec-needs-")
         self._file = Path(self._folder.name) / "needs.json"

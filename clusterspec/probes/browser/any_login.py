@@ -8,8 +8,8 @@ from clusterspec.probes import refusals
 from clusterspec.probes.browser.login_engine.driver import Driver
 from clusterspec.probes.browser.login_engine.engine import Engine
 from clusterspec.probes.browser.login_engine.request import (
+    BASE_WAIT_SECONDS,
     IDENTITY_PROVIDER_LABEL,
-    PATIENCE_SECONDS,
     LoginRequest,
     Outcome,
 )
@@ -43,12 +43,12 @@ def sign_in(
     url: str,
     account: Account,
     is_public: Callable[[str], bool],
-    patience: float = PATIENCE_SECONDS,
+    base_wait: float = BASE_WAIT_SECONDS,
 ) -> Outcome:
     """Sign in at a website, waiting at most about `PAGE_TIMEOUT_SECONDS` for each page.
 
     `is_public` returns whether anonymous users can open a URL. Reaching a protected page counts as success, even if
-    the website shows its own login form behind the authenticating proxy. `patience` is how many seconds to wait for
+    the website shows its own login form behind the authenticating proxy. `base_wait` is how many seconds to wait for
     an idle page to change.
 
     Raises:
@@ -57,7 +57,7 @@ def sign_in(
     """
     if account.in_doubt:
         return Refused(IDENTITY_PROVIDER_LABEL, refusals.NOT_SENT_AGAIN)
-    return Login(Window(visitor), url, account, is_public, patience).run()
+    return Login(Window(visitor), url, account, is_public, base_wait).run()
 
 
 class Login:

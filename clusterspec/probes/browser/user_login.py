@@ -7,7 +7,7 @@ from clusterspec.probes.browser.login_engine.driver import Driver
 from clusterspec.probes.browser.login_engine.engine import Engine
 from clusterspec.probes.browser.login_engine.observation import Observation
 from clusterspec.probes.browser.login_engine.progress import Progress
-from clusterspec.probes.browser.login_engine.request import PATIENCE_SECONDS, LoginRequest, Outcome
+from clusterspec.probes.browser.login_engine.request import BASE_WAIT_SECONDS, LoginRequest, Outcome
 from clusterspec.probes.browser.outcomes import Arrived
 from clusterspec.probes.browser.screens import Window
 
@@ -16,7 +16,7 @@ _signed_out_pages: dict[tuple[str, str], Observation] = {}
 
 
 def sign_in(
-    window: Window, request: LoginRequest, *, has_session: bool = False, patience: float = PATIENCE_SECONDS
+    window: Window, request: LoginRequest, *, has_session: bool = False, base_wait: float = BASE_WAIT_SECONDS
 ) -> Outcome:
     """Sign in. If the window `has_session` from an earlier login, only sign in again if that session has ended.
 
@@ -28,7 +28,7 @@ def sign_in(
     window.visited.clear()
     key = (request.url, request.success_text)
     with ExitStack() as cleanup:
-        engine = Engine(Driver(window, request, cleanup), cleanup, patience, has_session=has_session)
+        engine = Engine(Driver(window, request, cleanup), cleanup, base_wait, has_session=has_session)
         progress = engine.progress
         progress.signed_out_page = _signed_out_pages.get(key) if has_session else None
         outcome = engine.run()
@@ -37,10 +37,10 @@ def sign_in(
     return outcome
 
 
-def explain_lost_session(window: Window, request: LoginRequest, patience: float = PATIENCE_SECONDS) -> str:
+def explain_lost_session(window: Window, request: LoginRequest, base_wait: float = BASE_WAIT_SECONDS) -> str:
     """Return why the session of a login is not shown to work any longer, or "". The window's page stays as it is."""
     with ExitStack() as cleanup:
         driver, progress = Driver(window, request, cleanup), Progress(request, has_session=True)
-        comparison = compare_sessions(driver, progress, patience)
+        comparison = compare_sessions(driver, progress, base_wait)
     # A user who has lost access to the whole application is recognized only by the message that the scenario names.
     return "" if comparison.is_denied and request.denial_text else comparison.problem

@@ -89,7 +89,7 @@ KUBE_PROXY_NOT_REPLACED = Rule(
     summary="A Cilium agent has kube-proxy replacement disabled, although it should be enabled.",
     remediation="Enable kubeProxyReplacement, including in every CiliumNodeConfig, and restart the agent.",
     failing="A CiliumNodeConfig switches the replacement off for one node.",
-    harmless="An older agent calls the mode `Strict`.",
+    harmless="An older agent calls the mode `StrictInventory`.",
 )
 SERVICE_NOT_TRANSLATED = Rule(
     "ServiceNotTranslated",

@@ -110,7 +110,7 @@ class PhraseFiller:
 
     @property
     def conventions(self) -> bool:
-        """Whether platform-specific checks are enabled, as in `Inventory.conventions`."""
+        """Whether platform-specific checks are enabled, as in `ParsedInventory.conventions`."""
         configured = self._settings.get("cluster.conventions")
         return "node.services" in self._settings if configured is None else configured == "true"
 

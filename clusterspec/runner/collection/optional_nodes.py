@@ -17,7 +17,7 @@ from clusterspec.runner import expectations, options
 from clusterspec.runner.collection import needs
 from clusterspec.runner.evidence.log import LOG
 from clusterspec.runner.target import USES_TARGET
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.views import to_plain_inventory
 
 
@@ -65,9 +65,9 @@ def away(request: pytest.FixtureRequest) -> OfflineNodes:
 
 class _WithoutAbsentNodes:
     @pytest.fixture
-    def inventory(self, inventory: Planned, away: OfflineNodes) -> Planned:
+    def inventory(self, inventory: Inventory, away: OfflineNodes) -> Inventory:
         """The inventory without the optional nodes that are offline."""
         declared = to_plain_inventory(inventory)
-        return Planned.of(
+        return Inventory.of(
             replace(declared, nodes=tuple(node for node in declared.nodes if node.name not in away))
         )

@@ -24,7 +24,7 @@ from clusterspec.runner.collection.definitions import StepDefinitions
 from clusterspec.runner.linting import library_steps, suggestions
 from clusterspec.runner.linting.library_steps import LibraryCall
 from clusterspec.runner.linting.specification import LintProblem
-from clusterspec.target.inventory import Inventory, LeftOut, needs
+from clusterspec.target.inventory import LeftOut, ParsedInventory, needs
 
 _READ_ONLY_TAGS = frozenset({"readonly", "health", "decision", "next-node"})
 _TYPO_SIMILARITY = 0.75
@@ -143,7 +143,7 @@ def _check_outcome(steps: Sequence[Step], calls: Sequence[LibraryCall]) -> _Mist
         yield outcomes[0], "this step checks nothing; add a Then step that checks the result"
 
 
-def _has_prerequisites(inventory: Inventory, tags: Iterable[str]) -> bool:
+def _has_prerequisites(inventory: ParsedInventory, tags: Iterable[str]) -> bool:
     try:
         required = [tag.removeprefix(needs.TAG_PREFIX) for tag in tags if tag.startswith(needs.TAG_PREFIX)]
         return not needs.explain_first_unmet(inventory, required)
@@ -151,7 +151,7 @@ def _has_prerequisites(inventory: Inventory, tags: Iterable[str]) -> bool:
         return False
 
 
-def _check_inventory_names(calls: Sequence[LibraryCall], inventory: Inventory) -> _Mistakes:
+def _check_inventory_names(calls: Sequence[LibraryCall], inventory: ParsedInventory) -> _Mistakes:
     for call in calls:
         messages = list(_check_table("users", call.arguments.get("user", ""), inventory.users))
         for name in call.placeholders:
@@ -172,7 +172,7 @@ def _check_table(section: str, name: str, known: Collection[str]) -> Iterator[st
         yield f"the inventory has no [{section}.{name}]{hint} If it is optional, add @needs:{section}.{name}"
 
 
-def _check_key(key: str, inventory: Inventory) -> Iterator[str]:
+def _check_key(key: str, inventory: ParsedInventory) -> Iterator[str]:
     try:
         sentences.get_inventory_value(inventory, key)
     except LeftOut:

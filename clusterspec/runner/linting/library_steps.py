@@ -13,7 +13,7 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.journeys.steps.declaration import AFTERWARDS, LIBRARY, Arguments, Declaration, Effect
 from clusterspec.journeys.steps.placeholders import expand_text, list_names
 from clusterspec.runner.collection import scenarios
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.views import to_plain_inventory
 from clusterspec.target.inventory.write import flatten_inventory
 
@@ -65,7 +65,7 @@ def get_effect(item: pytest.Item) -> Effect:
     )
 
 
-def list_subjects(item: pytest.Item, inventory: Inventory) -> frozenset[Ref]:
+def list_subjects(item: pytest.Item, inventory: ParsedInventory) -> frozenset[Ref]:
     """Return the hosts (of the kind "Host") and the objects that a scenario's library steps name."""
     calls = list(find_calls(scenarios.render_scenario(item).steps))
     values = flatten_inventory(to_plain_inventory(inventory)) if calls else {}

@@ -15,7 +15,7 @@ if TYPE_CHECKING:
     from pathlib import Path
 
     from clusterspec.probes.vantage import Vantage
-    from clusterspec.target.inventory import Identity, Inventory
+    from clusterspec.target.inventory import Identity, ParsedInventory
 
 
 class Administration(Protocol):
@@ -55,7 +55,7 @@ class Administration(Protocol):
 
 
 def make_admin_client(
-    inventory: Inventory, vantage: Vantage, secret: Secret, roots: Path | None
+    inventory: ParsedInventory, vantage: Vantage, secret: Secret, roots: Path | None
 ) -> Administration:
     """Return an admin client for the inventory's identity provider. No request is sent yet.
 

@@ -19,7 +19,7 @@ from clusterspec.target.inventory.cluster import (
 from clusterspec.target.inventory.errors import InventoryError, InventoryErrors, LeftOut
 from clusterspec.target.inventory.kinds import AddressRange
 from clusterspec.target.inventory.load import load
-from clusterspec.target.inventory.model import Inventory, LabAddresses
+from clusterspec.target.inventory.model import LabAddresses, ParsedInventory
 from clusterspec.target.inventory.nightly import Bucket, Heartbeat, Issues, Nightly
 from clusterspec.target.inventory.services import (
     Acme,
@@ -40,7 +40,7 @@ from clusterspec.target.inventory.services import (
     Vault,
     Vps,
 )
-from clusterspec.target.inventory.views import Planned, Strict
+from clusterspec.target.inventory.views import Inventory, StrictInventory
 from clusterspec.target.inventory.write import as_existing_cluster, with_acme_roots, write
 
 __all__ = [
@@ -69,7 +69,7 @@ __all__ = [
     "Nightly",
     "Node",
     "NodeKind",
-    "Planned",
+    "ParsedInventory",
     "Pool",
     "PowerCommands",
     "Probe",
@@ -80,7 +80,7 @@ __all__ = [
     "SecretRef",
     "Service",
     "Storage",
-    "Strict",
+    "StrictInventory",
     "VantageName",
     "VantageSpec",
     "Vault",

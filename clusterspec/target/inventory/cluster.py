@@ -145,7 +145,7 @@ def has_conventions(cluster: Cluster, node: NodeKind) -> bool:
     """Return whether the cluster is the reference platform, to which platform-specific checks apply."""
     if cluster.conventions is not None:
         return cluster.conventions
-    # Bypass attribute hooks: in a `Strict` inventory, reading an omitted key raises an exception.
+    # Bypass attribute hooks: in a `StrictInventory` inventory, reading an omitted key raises an exception.
     return object.__getattribute__(node, "services") is not None
 
 

@@ -13,7 +13,7 @@ from pydantic import TypeAdapter
 from pydantic.fields import FieldInfo
 
 from clusterspec.target.inventory.cluster import Table
-from clusterspec.target.inventory.model import Inventory
+from clusterspec.target.inventory.model import ParsedInventory
 
 KeyPath = tuple[int | str, ...]
 """The path to a value in a document: keys and list indices."""
@@ -74,7 +74,7 @@ def is_named(hint: Any) -> bool:
 
 def get_type_at(place: KeyPath) -> Any:
     """The type of the value at a path of a document."""
-    hint: Any = Inventory
+    hint: Any = ParsedInventory
     for step in place:
         bare_type = unwrap_type(hint)
         if is_table(bare_type):

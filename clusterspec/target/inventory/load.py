@@ -16,7 +16,7 @@ from clusterspec.target.inventory.errors import InventoryError, InventoryErrors
 from clusterspec.target.inventory.grammar import get_table_keys
 from clusterspec.target.inventory.kinds import Origin
 from clusterspec.target.inventory.mistake import Mistake
-from clusterspec.target.inventory.model import Inventory
+from clusterspec.target.inventory.model import ParsedInventory
 from clusterspec.target.inventory.nightly import UNNAMED
 from clusterspec.target.inventory.read import MAX_ERRORS, UNKNOWN_KEY, find_key_errors, read
 
@@ -39,7 +39,9 @@ def _print_note(note: str) -> None:
     sys.stderr.write(f"note: {sanitize_text(note)}\n")
 
 
-def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] = _print_note) -> Inventory:
+def load(
+    path: Path, *, destroyed: bool = False, note: Callable[[str], object] = _print_note
+) -> ParsedInventory:
     """Read and validate an inventory file.
 
     Args:
@@ -58,7 +60,7 @@ def load(path: Path, *, destroyed: bool = False, note: Callable[[str], object] =
     return validate_document(document, path, destroyed=destroyed)
 
 
-def validate_document(document: dict[str, object], path: Path, *, destroyed: bool = False) -> Inventory:
+def validate_document(document: dict[str, object], path: Path, *, destroyed: bool = False) -> ParsedInventory:
     """Validate a parsed document as if it were stored at `path`. Raises InventoryErrors."""
     _refuse_newer(document, path)
     fields, duplicates = spellings.normalize_section_names(FORMAT.add_version(_add_default_name(document)))
@@ -66,7 +68,7 @@ def validate_document(document: dict[str, object], path: Path, *, destroyed: boo
     mistakes += [*duplicates, *checks.run(sections, mistakes)]
     if mistakes:
         raise _build_errors(mistakes, document, path)
-    return Inventory(**sections)
+    return ParsedInventory(**sections)
 
 
 def _add_default_name(document: dict[str, object]) -> dict[str, object]:
@@ -82,7 +84,7 @@ def describes_cluster(path: Path) -> bool:
     """Return whether a file has more than settings for checks and nightly runs. Raises InventoryErrors."""
     document = _read_toml(path)
     settings_sections = {VERSION_KEY, "cluster", "accepted", "nightly", "credentials"}
-    sections = get_table_keys(Inventory).keys() - settings_sections
+    sections = get_table_keys(ParsedInventory).keys() - settings_sections
     cluster_keys = mapping_or_empty(document, "cluster").keys()
     return bool(sections & document.keys() or cluster_keys - _CHECK_KEYS.keys())
 
@@ -96,7 +98,7 @@ def _refuse_newer(document: dict[str, object], path: Path) -> None:
 
 
 def _build_errors(mistakes: list[Mistake], document: dict[str, object], path: Path) -> InventoryErrors:
-    order = list(get_table_keys(Inventory))
+    order = list(get_table_keys(ParsedInventory))
     mistakes = sorted(
         mistakes, key=lambda mistake: order.index(mistake.section) if mistake.section in order else -1
     )
@@ -107,7 +109,7 @@ def _build_errors(mistakes: list[Mistake], document: dict[str, object], path: Pa
     )
 
 
-def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> Inventory:
+def load_for_check(path: Path, *, note: Callable[[str], object] = _print_note) -> ParsedInventory:
     """Load only the settings that `clusterspec check` reads. Raises InventoryErrors.
 
     A misspelt or misplaced key is an error in any section, since it may be meant as one of these settings. Other

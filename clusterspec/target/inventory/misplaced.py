@@ -18,8 +18,8 @@ from clusterspec.target.inventory.grammar import (
     list_keys_at,
     unwrap_type,
 )
-from clusterspec.target.inventory.model import Inventory
-from clusterspec.target.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
+from clusterspec.target.inventory.model import ParsedInventory
+from clusterspec.target.inventory.spellings import TIMEOUTS
 
 _MAX_KEY_LENGTH = 100
 _VERY_SIMILAR = 0.8
@@ -74,7 +74,7 @@ def _find_tables_by_keys(value: object) -> list[str]:
     value_keys = _keys_of(value)
     return [
         path
-        for path, table in walk_tables(Inventory)
+        for path, table in walk_tables(ParsedInventory)
         if value_keys and value_keys == get_table_keys(table).keys()
     ]
 
@@ -83,10 +83,9 @@ def _find_tables_by_keys(value: object) -> list[str]:
 def _index_key_paths() -> dict[str, list[str]]:
     """Map each key name to the dotted paths at which the inventory allows it."""
     paths: dict[str, list[str]] = {}
-    for path, table in walk_tables(Inventory):
+    for path, table in walk_tables(ParsedInventory):
         for name in get_table_keys(table):
-            toml_name = TIMEOUTS if (path, name) == ("", LEGACY_TIMEOUTS) else name
-            paths.setdefault(toml_name, []).append(f"{path}.{toml_name}".lstrip("."))
+            paths.setdefault(name, []).append(f"{path}.{name}".lstrip("."))
     return paths
 
 
@@ -100,4 +99,4 @@ def walk_tables(hint: Any, path: str = "") -> Iterator[tuple[str, type[Any]]]:
     elif is_list(kind):
         yield from walk_tables(get_args(kind)[0], path)
     elif is_named(kind):
-        yield from walk_tables(get_args(kind)[1], f"{TIMEOUTS if path == LEGACY_TIMEOUTS else path}.NAME")
+        yield from walk_tables(get_args(kind)[1], f"{path}.NAME")

@@ -89,7 +89,7 @@ class LabAddresses:
 
 
 @dataclass(frozen=True, slots=True)
-class Inventory(Table):
+class ParsedInventory(Table):
     """The description of one cluster."""
 
     schema: Annotated[Literal[1], Field(description="1, the only schema so far")]
@@ -140,7 +140,7 @@ class Inventory(Table):
     """where each secret is stored"""
     probe: Probe | None = None
     """the DaemonSet that runs commands on individual nodes"""
-    patience: Mapping[str, TimeoutSetting] = field(default_factory=dict[str, Waiting])
+    timeouts: Mapping[str, TimeoutSetting] = field(default_factory=dict[str, Waiting])
     """how long the suite waits for each condition; each has a default"""
     capabilities: Capabilities = field(default_factory=Capabilities)
     """the disruptive actions that are allowed on this cluster"""
@@ -186,16 +186,11 @@ class Inventory(Table):
     def __post_init__(self) -> None:
         if "workstation" not in self.vantages:
             object.__setattr__(self, "vantages", {"workstation": VantageSpec("local"), **self.vantages})
-        # Bypass attribute hooks: the `Strict` subclass raises LeftOut when an omitted section is read.
+        # Bypass attribute hooks: the `StrictInventory` subclass raises LeftOut when an omitted section is read.
         dns = object.__getattribute__(self, "dns")
-        object.__setattr__(self, "patience", {**timeouts.defaults(dns), **self.patience})
+        object.__setattr__(self, "timeouts", {**timeouts.defaults(dns), **self.timeouts})
         for section in ("vantages", "relying_parties", "services", "credentials", "extra", "users"):
             object.__setattr__(self, section, Tables(section, getattr(self, section)))
-
-    @property
-    def timeouts(self) -> Mapping[str, TimeoutSetting]:
-        """The `[timeouts]` section; an alias of the `patience` field."""
-        return self.patience
 
     @property
     def conventions(self) -> bool:

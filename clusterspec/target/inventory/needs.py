@@ -59,7 +59,7 @@ from clusterspec.target.inventory.grammar import (
     list_keys_at,
     unwrap_type,
 )
-from clusterspec.target.inventory.model import Inventory
+from clusterspec.target.inventory.model import ParsedInventory
 from clusterspec.target.inventory.reach import ENDPOINT_DESCRIPTIONS
 from clusterspec.target.inventory.services import ASSUMED_BACKUPS
 
@@ -93,7 +93,7 @@ _IMPLIED_NEEDS: Mapping[str, tuple[str, ...]] = {
 _BROWSER = "browser"
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
-InventoryPredicate = Callable[[Inventory], object]
+InventoryPredicate = Callable[[ParsedInventory], object]
 """A function that raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
 
 
@@ -123,7 +123,7 @@ def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tu
     return tuple(sorted(needs, key=_get_sort_key))
 
 
-def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
+def explain_first_unmet(inventory: ParsedInventory, needs: Iterable[str]) -> str:
     """Return the reason for the first unmet need, or "" if the inventory meets them all."""
     explicit_needs = tuple(needs)
     implied_needs = [implied for need in explicit_needs for implied in _IMPLIED_NEEDS.get(need, ())]
@@ -134,7 +134,7 @@ def explain_first_unmet(inventory: Inventory, needs: Iterable[str]) -> str:
     return ""
 
 
-def explain_all_unmet(inventory: Inventory, needs: Iterable[str]) -> tuple[str, ...]:
+def explain_all_unmet(inventory: ParsedInventory, needs: Iterable[str]) -> tuple[str, ...]:
     """Return the reasons for all unmet needs, including implied ones."""
     all_needs = (expanded for need in needs for expanded in (need, *_IMPLIED_NEEDS.get(need, ())))
     reasons = [explain_first_unmet(inventory, [need]) for need in all_needs]
@@ -192,7 +192,7 @@ def _build_predicate(need: str) -> InventoryPredicate:
 
 def _validate_key_path(need: str, key_path: tuple[str, ...]) -> None:
     """Raise UnknownNeed unless an inventory can have this key."""
-    type_hint: Any = Inventory
+    type_hint: Any = ParsedInventory
     for depth, name in enumerate(key_path):
         if type_hint is Any:  # below [extra]
             return
@@ -216,9 +216,9 @@ def _suggest_key(parent_path: tuple[str, ...], name: str, allowed_names: list[st
     return f"{parent} has no such key"
 
 
-def _require_key(key_path: tuple[str, ...], inventory: Inventory) -> None:
+def _require_key(key_path: tuple[str, ...], inventory: ParsedInventory) -> None:
     value: Any = inventory
-    type_hint: Any = Inventory
+    type_hint: Any = ParsedInventory
     for depth, name in enumerate(key_path, 1):
         path = ".".join(key_path[:depth])
         if type_hint is Any:
@@ -251,37 +251,37 @@ def _format_key(key_path: tuple[str, ...], type_hint: Any) -> str:
     return f"{key_path[-1]} in [{'.'.join(key_path[:-1])}]" if key_path[2:] else path
 
 
-def _require_all(inventory: Inventory, *needs: str) -> None:
+def _require_all(inventory: ParsedInventory, *needs: str) -> None:
     for need in needs:
         _build_predicate(need)(inventory)
 
 
-def _require_backups(inventory: Inventory) -> None:
+def _require_backups(inventory: ParsedInventory) -> None:
     """Require `[backups]`, except on the reference platform, where the default CronJob names apply."""
     if inventory.backups is ASSUMED_BACKUPS and not inventory.conventions:
         raise LeftOut("[backups]")
 
 
-def _require_conventions(inventory: Inventory) -> None:
+def _require_conventions(inventory: ParsedInventory) -> None:
     if not inventory.conventions:
         raise _UnmetNeed(
             "it is a convention (a platform-specific check) that is not enabled (cluster.conventions)"
         )
 
 
-def _require_etcd(inventory: Inventory) -> None:
+def _require_etcd(inventory: ParsedInventory) -> None:
     _require_all(inventory, "control-planes=1")
     _require_all(inventory, "reach=etcd" if inventory.etcd_credentials else "program=talosctl")
 
 
-def _require_git_login(inventory: Inventory) -> None:
+def _require_git_login(inventory: ParsedInventory) -> None:
     _require_all(inventory, "gitops", "gitops.branch")
     public = inventory.gitops is not None and (inventory.gitops.url or "").startswith("http")
     if "git-token" not in inventory.credentials and not public:
         _require_all(inventory, "credentials.git-key", "credentials.git-known-hosts")
 
 
-def _require_test_account(inventory: Inventory) -> None:
+def _require_test_account(inventory: ParsedInventory) -> None:
     """Require a test account, or identity provider credentials that can create one."""
     unmet_reason = explain_first_unmet(
         inventory, ["identity", "acme", "credentials.identity-admin", "relying_parties"]
@@ -292,24 +292,24 @@ def _require_test_account(inventory: Inventory) -> None:
         )
 
 
-def _require_redundancy(inventory: Inventory) -> None:
+def _require_redundancy(inventory: ParsedInventory) -> None:
     """Make redundancy opt-in: many clusters deliberately keep all replicas on one node."""
     if not inventory.cluster.failure_domains:
         _require_conventions(inventory)
 
 
-def _require_route_switch(inventory: Inventory) -> None:
+def _require_route_switch(inventory: ParsedInventory) -> None:
     """Require a way to remove the VPS route: the lab's network namespace, or the Tailscale client."""
     if not inventory.capabilities.processes:
         _require_all(inventory, "tailnet", "vantages.vps.tailnet_address", "routes")
 
 
-def _require_talos_nodes(inventory: Inventory) -> None:
+def _require_talos_nodes(inventory: ParsedInventory) -> None:
     if inventory.node.services != "talos":
         raise _UnmetNeed("the nodes do not run Talos (node.services)")
 
 
-def _require_worker_per_replica(inventory: Inventory) -> None:
+def _require_worker_per_replica(inventory: ParsedInventory) -> None:
     _require_all(inventory, "ingress", f"workers={inventory.ingress.replicas if inventory.ingress else 1}")
 
 
@@ -336,7 +336,7 @@ NAMED_PREREQUISITES: Mapping[str, InventoryPredicate] = {
 class WithValue:
     """A need such as ``workers=2``. `values` lists the allowed values; None means a node count."""
 
-    test: Callable[[str, Inventory], object]
+    test: Callable[[str, ParsedInventory], object]
     values: Collection[str] | None = None
 
     @property
@@ -352,26 +352,26 @@ class WithValue:
 
 
 def _require_application(
-    name: str, inventory: Inventory, *, client: bool = False, admin_group: bool = False
+    name: str, inventory: ParsedInventory, *, client: bool = False, admin_group: bool = False
 ) -> None:
     if reason := application_lacks(name, inventory, client=client, admin_group=admin_group):
         raise _UnmetNeed(reason)
 
 
-def _require_accounts(name: str, inventory: Inventory) -> None:
+def _require_accounts(name: str, inventory: ParsedInventory) -> None:
     _require_application(name, inventory)
     _require_all(inventory, f"relying_parties.{name}.username_claim")
     if credential := APPLICATIONS[name].credential:
         _require_all(inventory, f"credentials.{credential}")
 
 
-def _require_product(name: str, inventory: Inventory) -> None:
+def _require_product(name: str, inventory: ParsedInventory) -> None:
     """Require the service's table, except on the reference platform, which must have every product."""
     if not inventory.conventions:
         _require_all(inventory, f"services.{name}")
 
 
-def _require_program(name: str, inventory: Inventory) -> None:
+def _require_program(name: str, inventory: ParsedInventory) -> None:
     """Require a program. Chromium also needs certutil to trust a private CA."""
     required_programs = {name, "certutil"} if name == "chromium" and _has_private_roots(inventory) else {name}
     for program in inventory.out_of_reach.programs:
@@ -379,12 +379,12 @@ def _require_program(name: str, inventory: Inventory) -> None:
             raise _UnmetNeed(f"the workstation cannot run {program} (out_of_reach.programs)")
 
 
-def _has_private_roots(inventory: Inventory) -> bool:
+def _has_private_roots(inventory: ParsedInventory) -> bool:
     has_acme_roots = not explain_first_unmet(inventory, ["acme"]) and inventory.public_roots is not None
     return has_acme_roots or inventory.cluster.ca_file is not None
 
 
-def _require_reachable(name: str, inventory: Inventory) -> None:
+def _require_reachable(name: str, inventory: ParsedInventory) -> None:
     for endpoint in inventory.out_of_reach.places:
         if endpoint == name:
             raise _UnmetNeed(
@@ -392,13 +392,13 @@ def _require_reachable(name: str, inventory: Inventory) -> None:
             )
 
 
-def _require_udp(vantage_name: str, inventory: Inventory) -> None:
+def _require_udp(vantage_name: str, inventory: ParsedInventory) -> None:
     """Reject an SSH vantage point, because SSH forwards only TCP."""
     if any(name == vantage_name and vantage.kind == "ssh" for name, vantage in inventory.vantages.items()):
         raise _UnmetNeed(f"{_VANTAGE_LABELS[vantage_name]} can send DNS queries over TCP only")
 
 
-def _require_absent(section: str, inventory: Inventory) -> None:
+def _require_absent(section: str, inventory: ParsedInventory) -> None:
     if not explain_first_unmet(inventory, [section]):
         raise _UnmetNeed(
             f"the inventory has [{section}], and this scenario applies only without that section"

@@ -30,7 +30,7 @@ from clusterspec.target.inventory.grammar import (
 )
 from clusterspec.target.inventory.kinds import Origin
 from clusterspec.target.inventory.mistake import Mistake
-from clusterspec.target.inventory.model import Inventory
+from clusterspec.target.inventory.model import ParsedInventory
 
 _ALLOWED_CREDENTIAL_SOURCES = "a reference in [credentials]: file, environment, kubernetes_secret or command"
 MAX_ERRORS = 100
@@ -46,11 +46,11 @@ _CONTAINER_TYPE_ERRORS = frozenset({"dataclass_type", "dict_type", "tuple_type"}
 def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], list[Mistake]]:
     """Return every section that is at least partly valid, and all errors."""
     try:
-        inventory = get_type_adapter(Inventory).validate_python(document, context=origin)
+        inventory = get_type_adapter(ParsedInventory).validate_python(document, context=origin)
     except ValidationError as error:
         details = error.errors(include_url=False)
     else:
-        sections = {name: getattr(inventory, name) for name in get_table_keys(Inventory)}
+        sections = {name: getattr(inventory, name) for name in get_table_keys(ParsedInventory)}
         return sections, list(_find_duplicate_names(document))
     if len(details) > MAX_ERRORS:
         # Explaining them all would take minutes, and the cross-section checks would only add more.
@@ -63,7 +63,7 @@ def read(document: Mapping[str, Any], origin: Origin) -> tuple[dict[str, Any], l
 def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake]:
     """Return only the errors of keys that are misspelt or misplaced; values may be wrong or missing."""
     try:
-        get_type_adapter(Inventory).validate_python(document, context=origin)
+        get_type_adapter(ParsedInventory).validate_python(document, context=origin)
     except ValidationError as error:
         details = [
             detail
@@ -77,7 +77,7 @@ def find_key_errors(document: Mapping[str, Any], origin: Origin) -> list[Mistake
 def _read_sections(document: Mapping[str, Any], origin: Origin) -> dict[str, Any]:
     """Read each section by itself, since others may be missing."""
     sections: dict[str, Any] = {}
-    for name, (hint, default) in get_table_keys(Inventory).items():
+    for name, (hint, default) in get_table_keys(ParsedInventory).items():
         if name in document:
             with contextlib.suppress(ValidationError):  # already reported
                 sections[name] = get_type_adapter(hint).validate_python(document[name], context=origin)

@@ -29,7 +29,7 @@ from clusterspec.target.inventory.grammar import (
     is_table,
 )
 from clusterspec.target.inventory.misplaced import walk_tables
-from clusterspec.target.inventory.model import Inventory
+from clusterspec.target.inventory.model import ParsedInventory
 from clusterspec.target.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
 
 FOLDER = paths.INVENTORIES
@@ -55,7 +55,7 @@ def generate_files() -> dict[Path, str]:
     }
 
 
-def iter_table_classes(hint: Any = Inventory) -> Iterator[type[Any]]:
+def iter_table_classes(hint: Any = ParsedInventory) -> Iterator[type[Any]]:
     """Yield the dataclass of every TOML table within the type annotation `hint`, outermost first."""
     return (table for _, table in walk_tables(hint))
 
@@ -65,10 +65,9 @@ def format_rows(table: type[Any]) -> str:
     descriptions = read_field_docs(table)
     lines = ["| key | | allowed | meaning |", "|---|---|---|---|"]
     for name, key in get_table_keys(table).items():
-        toml_name = TIMEOUTS if (table, name) == (Inventory, LEGACY_TIMEOUTS) else name
         default_cell = _format_default_cell(table, name, key)
         allowed = "" if is_table(key.hint) or is_named(key.hint) else describe(key.hint)
-        lines.append(f"| `{toml_name}` | {default_cell} | {allowed} | {descriptions[name]} |")
+        lines.append(f"| `{name}` | {default_cell} | {allowed} | {descriptions[name]} |")
     return "\n".join(lines)
 
 
@@ -76,7 +75,7 @@ def _format_default_cell(table: type[Any], name: str, key: Key) -> str:
     # The loader supplies the defaults of `schema` and `cluster.name`.
     if name == "schema":
         return "`1`"
-    if (table.__name__, name) in {("Inventory", "cluster"), ("Cluster", "name")}:
+    if (table.__name__, name) in {("ParsedInventory", "cluster"), ("Cluster", "name")}:
         return ""
     if key.default is REQUIRED:
         return "●"
@@ -115,9 +114,9 @@ class _Schema(GenerateJsonSchema):
 
 def build_json_schema() -> dict[str, Any]:
     """The JSON schema of an inventory, for editors. It does not contain the checks between sections."""
-    json_schema = get_type_adapter(Inventory).json_schema(schema_generator=_Schema)
+    json_schema = get_type_adapter(ParsedInventory).json_schema(schema_generator=_Schema)
     for table in iter_table_classes():
-        table_schema = json_schema if table is Inventory else json_schema["$defs"][table.__name__]
+        table_schema = json_schema if table is ParsedInventory else json_schema["$defs"][table.__name__]
         for name, key in get_table_keys(table).items():
             description = f"{read_field_docs(table)[name]}."
             if not (is_table(key.hint) or is_named(key.hint)):
@@ -126,7 +125,7 @@ def build_json_schema() -> dict[str, Any]:
                 description += f" Default: {_format_default(key)}."
             table_schema["properties"][name].pop("title", None)
             table_schema["properties"][name]["description"] = description
-    json_schema["properties"][TIMEOUTS] = json_schema["properties"][LEGACY_TIMEOUTS]
+    json_schema["properties"][LEGACY_TIMEOUTS] = json_schema["properties"][TIMEOUTS]
     # The loader supplies the defaults of `schema` and `cluster.name`.
     del json_schema["required"], json_schema["$defs"]["Cluster"]["required"]
     return {"$schema": _Schema.schema_dialect, **json_schema}

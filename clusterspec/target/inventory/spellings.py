@@ -1,7 +1,6 @@
 """Supports the legacy inventory sections `[patience]` and `[expected]`.
 
-`[patience]` is the old name of `[timeouts]`. Files may use either name, but the `Inventory` field (`LEGACY_TIMEOUTS`)
-is still called `patience`. `[expected]` is accepted and ignored.
+`[patience]` is the old name of `[timeouts]`, and files may use either. `[expected]` is accepted and ignored.
 """
 
 import re
@@ -16,16 +15,16 @@ EXPECTED = "expected"
 
 
 def normalize_section_names(document: Mapping[str, Any]) -> tuple[dict[str, Any], list[Mistake]]:
-    """Rename sections to `Inventory` field names, and report timeouts that are set in both tables."""
-    fields = {name: value for name, value in document.items() if name not in {TIMEOUTS, EXPECTED}}
-    if TIMEOUTS not in document:
+    """Rename sections to `ParsedInventory` field names, and report timeouts that are set in both tables."""
+    fields = {name: value for name, value in document.items() if name not in {LEGACY_TIMEOUTS, EXPECTED}}
+    if LEGACY_TIMEOUTS not in document:
         return fields, []
-    timeouts_table, legacy_table = document[TIMEOUTS], document.get(LEGACY_TIMEOUTS, {})
+    timeouts_table, legacy_table = document.get(TIMEOUTS, {}), document[LEGACY_TIMEOUTS]
     # Pass a value that is not a table on, so that validation reports it.
     if not isinstance(timeouts_table, dict):
-        return {**fields, LEGACY_TIMEOUTS: timeouts_table}, []
-    if not isinstance(legacy_table, dict):
         return fields, []
+    if not isinstance(legacy_table, dict):
+        return {**fields, TIMEOUTS: legacy_table}, []
     timeouts_table = cast("dict[str, Any]", timeouts_table)
     legacy_table = cast("dict[str, Any]", legacy_table)
     duplicates = [
@@ -37,11 +36,13 @@ def normalize_section_names(document: Mapping[str, Any]) -> tuple[dict[str, Any]
         for name in timeouts_table
         if name in legacy_table
     ]
-    return {**fields, LEGACY_TIMEOUTS: legacy_table | timeouts_table}, duplicates
+    return {**fields, TIMEOUTS: legacy_table | timeouts_table}, duplicates
 
 
 def restore_section_name(mistake: Mistake, document: Mapping[str, Any]) -> Mistake:
-    """Rewrite an error to say `timeouts`, unless the file uses only the legacy section name."""
-    if LEGACY_TIMEOUTS in document and TIMEOUTS not in document:
+    """Rewrite an error to say `patience` if the file uses only that section name."""
+    if TIMEOUTS in document or LEGACY_TIMEOUTS not in document:
         return mistake
-    return Mistake(*(re.sub(rf"(?<![\w.]){LEGACY_TIMEOUTS}\b", TIMEOUTS, text) for text in mistake))
+    return Mistake(
+        *(re.sub(rf"^{TIMEOUTS}\b|(?<![\w.]){TIMEOUTS}(?=\.\w)", LEGACY_TIMEOUTS, text) for text in mistake)
+    )

@@ -3,8 +3,8 @@
 Most of the inventory is optional. With these views, a step can read `inventory.dns` without testing for None: if the
 section is missing, ``LeftOut`` marks the scenario as unsupported. There are two views:
 
-* `Strict`, which providers put in their target, raises for an omitted key such as `cluster.domain`.
-* `Planned`, which steps get, also raises for an omitted section such as `[dns]`.
+* `StrictInventory`, which providers put in their target, raises for an omitted key such as `cluster.domain`.
+* `Inventory`, which steps get, also raises for an omitted section such as `[dns]`.
 """
 
 from __future__ import annotations
@@ -15,7 +15,7 @@ from typing import TYPE_CHECKING, Any, Literal, cast
 
 from clusterspec.target.inventory.cluster import Cluster, NodeKind, Probe, Routes, Vips
 from clusterspec.target.inventory.errors import LeftOut
-from clusterspec.target.inventory.model import Inventory
+from clusterspec.target.inventory.model import ParsedInventory
 from clusterspec.target.inventory.observability import Alerts, Dashboards, Logs, Metrics, Traces
 from clusterspec.target.inventory.services import Acme, Dns, Gitops, Identity, Ingress, Registry, Storage, Vps
 from clusterspec.target.inventory.tailnet import Tailnet
@@ -68,7 +68,7 @@ class _Routes(_Required, Routes):
 _STRICT_TABLE_CLASSES = (_Cluster, _NodeKind, _Vips, _Routes)
 
 
-class Strict(Inventory):
+class StrictInventory(ParsedInventory):
     """An inventory that raises ``LeftOut`` for an omitted key of [cluster], [node], [vips] or [routes].
 
     Other sections that the file omits are None.
@@ -80,10 +80,10 @@ class Strict(Inventory):
     routes: _Routes
 
     @classmethod
-    def of(cls, inventory: Inventory) -> Strict:
+    def of(cls, inventory: ParsedInventory) -> StrictInventory:
         """Return a strict view of the inventory, or the inventory itself if no such key is omitted."""
         tables = _build_strict_tables(inventory)
-        return cls(**_read_fields(inventory) | tables) if tables else cast("Strict", inventory)
+        return cls(**_read_fields(inventory) | tables) if tables else cast("StrictInventory", inventory)
 
 
 @dataclasses.dataclass(frozen=True, slots=True)
@@ -109,8 +109,8 @@ so that a fixture that merely returns one makes its scenario unsupported.
 """
 
 
-class Planned(Strict):
-    """A `Strict` inventory that also raises ``LeftOut`` when an omitted section is read."""
+class Inventory(StrictInventory):
+    """A `StrictInventory` inventory that also raises ``LeftOut`` when an omitted section is read."""
 
     dns: Dns
     ingress: Ingress
@@ -129,7 +129,7 @@ class Planned(Strict):
     tailnet: Tailnet
 
     @classmethod
-    def of(cls, inventory: Inventory) -> Planned:
+    def of(cls, inventory: ParsedInventory) -> Inventory:
         """Return a view of the inventory that raises for omitted sections and keys."""
         return cls(**_read_fields(inventory) | _build_strict_tables(inventory))
 
@@ -139,14 +139,14 @@ class Planned(Strict):
             value = super().__getattribute__(name)
             if value is None and name in _LAZY_SECTIONS:
                 return _Omitted(name)
-            if value is None and name in Planned.__annotations__:
+            if value is None and name in Inventory.__annotations__:
                 raise LeftOut(f"[{name}]")
             if name in {"nodes", "pools"} and not value:
                 raise LeftOut(f"[[{name}]]")
             return value
 
 
-def to_plain_inventory(inventory: Inventory) -> Inventory:
+def to_plain_inventory(inventory: ParsedInventory) -> ParsedInventory:
     """Convert any view back to a plain inventory, in which omitted values are None."""
     values = _read_fields(inventory)
     # The last base class of each strict table is its plain table, such as `Cluster`.
@@ -154,7 +154,7 @@ def to_plain_inventory(inventory: Inventory) -> Inventory:
         table_class.section: table_class.__bases__[-1](**_read_fields(values[table_class.section]))
         for table_class in _STRICT_TABLE_CLASSES
     }
-    return Inventory(**values | tables)
+    return ParsedInventory(**values | tables)
 
 
 def _read_fields(table: Any) -> dict[str, Any]:
@@ -163,7 +163,7 @@ def _read_fields(table: Any) -> dict[str, Any]:
     return {name: None if isinstance(value, _Omitted) else value for name, value in values.items()}
 
 
-def _build_strict_tables(inventory: Inventory) -> dict[str, Any]:
+def _build_strict_tables(inventory: ParsedInventory) -> dict[str, Any]:
     """Return strict versions of the tables that omit a key."""
     values_by_class = {
         table_class: _read_fields(getattr(inventory, table_class.section))

@@ -11,8 +11,9 @@ import tomli_w
 
 from clusterspec.target.inventory.cluster import Capabilities, PowerCommands, VantageName
 from clusterspec.target.inventory.grammar import get_type_adapter
-from clusterspec.target.inventory.model import Inventory
+from clusterspec.target.inventory.model import ParsedInventory
 from clusterspec.target.inventory.services import Acme, Credential
+from clusterspec.target.inventory.spellings import LEGACY_TIMEOUTS, TIMEOUTS
 
 LAB_KUBECONFIG = "kubeconfig"
 """The name under `[credentials]` that `as_existing_cluster` gives to the lab's kubeconfig."""
@@ -21,16 +22,20 @@ _COMMAND_KEY_PATTERN = re.compile(
 )
 
 
-def write(inventory: Inventory) -> str:
+def write(inventory: ParsedInventory) -> str:
     """Serialize the inventory as TOML that loads to an equal value. Paths are absolute."""
-    return tomli_w.dumps(get_type_adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True))
+    return tomli_w.dumps(
+        get_type_adapter(ParsedInventory).dump_python(inventory, mode="json", exclude_none=True)
+    )
 
 
-def flatten_inventory(inventory: Inventory) -> dict[str, str]:
+def flatten_inventory(inventory: ParsedInventory) -> dict[str, str]:
     """Flatten the inventory to strings by dotted key, such as ``nodes.worker0.address``, for comparison."""
-    values = get_type_adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
+    values = get_type_adapter(ParsedInventory).dump_python(inventory, mode="json", exclude_none=True)
     # `[throwaway]` describes another cluster, and may hold test passwords.
     values.pop("throwaway", None)
+    # Saved runs have this key, and a comparison with them must not show every timeout as changed.
+    values[LEGACY_TIMEOUTS] = values.pop(TIMEOUTS)
     values_by_key = dict(_flatten(values))
     # Redact the commands, because these values appear in reports.
     if (rebuild := inventory.rebuild) and rebuild.destroy:
@@ -53,13 +58,13 @@ def _flatten(value: Any, path: str = "") -> Iterator[tuple[str, str]]:
 
 
 def as_existing_cluster(
-    lab: Inventory,
+    lab: ParsedInventory,
     *,
     kubeconfig: Path,
     identity: str,
     namespaces: Mapping[VantageName, str] | Mapping[str, str],
     power: PowerCommands | None = None,
-) -> Inventory:
+) -> ParsedInventory:
     """Return an inventory that describes the running lab as an existing cluster.
 
     With this inventory, scenarios can neither rebuild the lab nor stop its processes.

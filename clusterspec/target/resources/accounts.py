@@ -16,7 +16,7 @@ from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.products.application import AdminClient, Application
 from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Inventory, LeftOut, RelyingParty
+from clusterspec.target.inventory import LeftOut, ParsedInventory, RelyingParty
 from clusterspec.target.resources import web
 from clusterspec.target.secret import Secret
 
@@ -72,7 +72,11 @@ class Accounts:
     """Manages user accounts in the inventory's SSO applications (OIDC relying parties)."""
 
     def __init__(
-        self, inventory: Inventory, vantage: Vantage, roots: Path | None, credential: Callable[[str], Path]
+        self,
+        inventory: ParsedInventory,
+        vantage: Vantage,
+        roots: Path | None,
+        credential: Callable[[str], Path],
     ) -> None:
         """`credential` returns the path of the file that holds a named credential."""
         self._inventory, self._vantage, self._roots, self._credential = inventory, vantage, roots, credential

@@ -47,7 +47,7 @@ class ClientPods(NamedResourceFactory[Vantage]):
                 lambda: kubernetes.pods(self._api, namespace, f"job-name={name}"),
                 lambda pods: bool(pods) and pods[0].phase == "Running",
                 expected=f"the pod of the Job {namespace}/{name} is running",
-                timeouts=self._target.inventory.patience["pod_ready"],
+                timeouts=self._target.inventory.timeouts["pod_ready"],
             )
         except NeverHappened as timeout:
             raise CannotObserve("the network", description, str(timeout)) from timeout

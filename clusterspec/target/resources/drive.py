@@ -78,7 +78,7 @@ class DriveBackup(SnapshotRestoreTest):
             lambda: self._run_in_pod(self._idle_job, "echo"),
             bool,
             expected="a pod with the backup's settings runs",
-            timeouts=self._target.inventory.patience["volume_mounted"],
+            timeouts=self._target.inventory.timeouts["volume_mounted"],
         )
         self._run_in_pod(self._idle_job, "rclone", "rcat", self._remote + self._idle_job, stdin=text.encode())
 

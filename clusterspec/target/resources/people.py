@@ -9,7 +9,7 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts
 from clusterspec.target.identity.administration import Administration, Person, make_admin_client
 from clusterspec.target.identity.keycloak import Keycloak
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.resources.accounts import EMAIL_DOMAIN, Accounts
 from clusterspec.target.resources.base import REMOVED, NamedResourceFactory
 from clusterspec.target.resources.run import PREFIX, RunIdentity
@@ -140,7 +140,7 @@ class TemporaryUsers(NamedResourceFactory[Person]):
 
 
 def create_user_factory(
-    inventory: Inventory,
+    inventory: ParsedInventory,
     vantage: Vantage,
     credential: Callable[[str], Path],
     run: RunIdentity,

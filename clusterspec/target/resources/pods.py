@@ -57,7 +57,7 @@ class IdlePods:
                 describe_unready_pod,
                 lambda unready: not unready,
                 expected=f"the pod {pod} is ready",
-                timeouts=self._target.inventory.patience.get(READY_TIMEOUT_KEY, _DEFAULT_READY_TIMEOUTS),
+                timeouts=self._target.inventory.timeouts.get(READY_TIMEOUT_KEY, _DEFAULT_READY_TIMEOUTS),
                 progress=self._progress,
             )
         except NeverHappened as timeout:

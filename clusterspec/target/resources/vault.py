@@ -16,7 +16,7 @@ from clusterspec.probes.pki import internal_ca
 from clusterspec.probes.secret_stores import vault
 from clusterspec.probes.secret_stores.vault import VaultClient
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.resources.base import NamedResourceFactory
 from clusterspec.target.resources.run import RunIdentity
 
@@ -71,7 +71,7 @@ class VaultServers:
         return pod_ip
 
 
-def servers(inventory: Planned, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
+def servers(inventory: Inventory, api: Api, place: Vantage, token: Path | None, folder: Path) -> VaultServers:
     """Discover Vault's servers. Raises CannotObserve if Vault is not installed.
 
     Vault clients connect from the node `place`. `token` is the file that holds the administrator's token, if any. The

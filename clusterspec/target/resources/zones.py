@@ -10,7 +10,7 @@ from clusterspec.probes.nameservers.powerdns import API_PORT
 from clusterspec.probes.nameservers.transfer import Record
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.resources import web
 from clusterspec.target.resources.base import NamedResourceFactory
 from clusterspec.target.resources.run import RunIdentity
@@ -91,7 +91,9 @@ class Zones(NamedResourceFactory[ScratchZone]):
         return response
 
 
-def create_zone_factory(inventory: Planned, api: Api, node: Vantage, key: Secret, run: RunIdentity) -> Zones:
+def create_zone_factory(
+    inventory: Inventory, api: Api, node: Vantage, key: Secret, run: RunIdentity
+) -> Zones:
     """Return a zone factory that calls PowerDNS from a node, because its API is internal. Raises CannotObserve."""
     namespace = inventory.services["powerdns"].namespace
     service = kubernetes.service(api, namespace, inventory.dns.api_service)

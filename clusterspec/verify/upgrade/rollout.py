@@ -25,7 +25,7 @@ from clusterspec.journeys.rules.throwaway import APPLICATION_NOT_SERVED
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import NeverHappened, Progress, Timeouts, eventually
 from clusterspec.reports.record.model import Cause, Run
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.throwaway import Throwaway
 from clusterspec.verify import changes
 from clusterspec.verify.changes import Fingerprint, data_risks
@@ -144,7 +144,7 @@ class Rollout:
                     del silent[name]
             return [*silent]
 
-        timeouts = Planned.of(self._provider.inventory).timeouts["service_answers"]
+        timeouts = Inventory.of(self._provider.inventory).timeouts["service_answers"]
         with contextlib.suppress(NeverHappened):
             eventually(
                 request_silent, lambda names: not names, expected="the applications answer", timeouts=timeouts

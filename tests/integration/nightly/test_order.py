@@ -34,11 +34,11 @@ def cluster(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, Any]
         yield document
 
 
-def order(folder: Path, document: dict[str, Any], tier: str = "conformance", **more: Any) -> NightlyConfig:
+def order(folder: Path, document: dict[str, Any], profile: str = "conformance", **more: Any) -> NightlyConfig:
     file = folder / "mine.toml"
     file.write_text(tomli_w.dumps(document))
     inventory = load(file)
-    return NightlyConfig(inventory, file, tier, folder, folder, ExistingProvider(inventory), **more)
+    return NightlyConfig(inventory, file, profile, folder, folder, ExistingProvider(inventory), **more)
 
 
 def test_cluster_with_a_different_identity_is_refused(cluster: dict[str, Any], tmp_path: Path) -> None:
@@ -49,10 +49,10 @@ def test_cluster_with_a_different_identity_is_refused(cluster: dict[str, Any], t
 
 @pytest.mark.parametrize(("tier", "nightly"), [("all", {}), ("conformance", {"plant_faults": True})])
 def test_disruptive_nightly_run_requires_confirm_target(
-    cluster: dict[str, Any], tmp_path: Path, tier: str, nightly: dict[str, Any]
+    cluster: dict[str, Any], tmp_path: Path, profile: str, nightly: dict[str, Any]
 ) -> None:
     with pytest.raises(Refused, match="--confirm-target="):
-        order(tmp_path, {**cluster, "nightly": nightly}, tier).preflight()
+        order(tmp_path, {**cluster, "nightly": nightly}, profile).preflight()
 
 
 def test_preflight_names_a_missing_credential(

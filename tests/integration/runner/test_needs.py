@@ -11,7 +11,7 @@ from typing import Any, get_args
 
 import pytest
 
-from clusterspec.target.inventory import Inventory, InventoryErrors, as_existing_cluster, load, write
+from clusterspec.target.inventory import InventoryErrors, ParsedInventory, as_existing_cluster, load, write
 from clusterspec.target.inventory.grammar import (
     REQUIRED,
     KeyPath,
@@ -74,7 +74,7 @@ def without(document: Any, place: KeyPath) -> dict[str, Any]:
     return changed
 
 
-def read(document: Mapping[str, Any], folder: Path) -> Inventory | None:
+def read(document: Mapping[str, Any], folder: Path) -> ParsedInventory | None:
     """The inventory; None if it is refused."""
     try:
         return validate_document(dict(document), folder / "inventory.toml")
@@ -90,8 +90,8 @@ def test_omitted_inventory_key_is_refused_or_named_in_the_unmet_need(
     assert whole
     there = [each for each in sorted(every) if not explain_first_unmet(whole, [each])]
     named, mute = set[KeyPath](), list[tuple[KeyPath, str]]()
-    for place in optional(Inventory, document):
-        if place[0] == "patience" or (smaller := read(without(document, place), tmp_path)) is None:
+    for place in optional(ParsedInventory, document):
+        if place[0] == "timeouts" or (smaller := read(without(document, place), tmp_path)) is None:
             continue
         # Any other error than LeftOut ends this test.
         for why in filter(None, (explain_first_unmet(smaller, [each]) for each in there)):
@@ -114,7 +114,7 @@ def test_omitted_inventory_key_is_refused_or_named_in_the_unmet_need(
 def test_small_cluster_is_unsupported_only_for_scenarios_that_need_more(
     needs: Needs, document: Any, tmp_path: Path
 ) -> None:
-    kept = ("schema", "cluster", "node", "vips", "routes", "patience", "ingress", "probe")
+    kept = ("schema", "cluster", "node", "vips", "routes", "timeouts", "ingress", "probe")
     small = {
         **{name: document[name] for name in kept},
         "nodes": [document["nodes"][0], document["nodes"][-1]],

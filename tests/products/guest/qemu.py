@@ -169,7 +169,7 @@ def booted(debian: Path, scratch: Path, root: Path, shared: Mapping[str, Path]) 
             "-no-reboot",
         ),
         *("-accel", "tcg,tb-size=1024", "-cpu", "Westmere", "-smp", "1", "-m", "8G"),
-        # The guest's clock counts its instructions, so that the lab's patience holds however slow the emulation is.
+        # The guest's clock counts its instructions, so that the lab's timeouts hold however slow the emulation is.
         *("-icount", "shift=0"),
         *(
             "-kernel",

@@ -26,7 +26,7 @@ from clusterspec.probes.waiting import Timeouts, eventually
 from clusterspec.target.converge import converge
 from clusterspec.target.events import Console
 from clusterspec.target.graph import Layer
-from clusterspec.target.inventory import Strict, load
+from clusterspec.target.inventory import StrictInventory, load
 from clusterspec.target.provider import ProviderOptions
 
 # The one emulated processor does a billion instructions a second.
@@ -109,10 +109,10 @@ def down(provider: LabProvider, lab: Lab) -> object:
 def main(stages: list[str]) -> None:
     assert socket.gethostname() == "clusterspec-guest", "this runs only in the guest"
     os.environ[NAME_VARIABLE] = "smallest"
-    whole = Strict.of(load(paths.LAB_INVENTORY))
+    whole = StrictInventory.of(load(paths.LAB_INVENTORY))
     provider = LabProvider(whole, ProviderOptions())
     provider.check()
-    inventory = replace(whole, nodes=whole.controlplanes[:1], patience=dict.fromkeys(whole.patience, SLOW))
+    inventory = replace(whole, nodes=whole.controlplanes[:1], timeouts=dict.fromkeys(whole.timeouts, SLOW))
     net = topology.from_inventory(inventory)
     net = replace(net, hosts=net.with_role("controlplane", "gateway", "workstation"))
     lab = Lab(provider.name, inventory, net, Artifacts.read(Path("/mnt/artifacts/artifacts.json")))

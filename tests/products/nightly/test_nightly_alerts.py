@@ -40,7 +40,7 @@ def test_alerts_resolve_when_their_cause_is_gone(order, tmp_path, monkeypatch):
         alerts_become("ClusterspecNotDelivered", "ClusterspecNoNight", "ClusterspecNoGreenNight")
 
         # These nights end ahead of time, so that none becomes too old during the test.
-        mended = replace(changed(order, issues=None), tier="all")
+        mended = replace(changed(order, issues=None), profile="all")
         assert not night(mended, replace(RED, maintenance="maintenance until Monday"), ago=-DAY)
         alerts_become()
         assert not night(mended, RED, ago=-DAY)

@@ -122,7 +122,7 @@ class Nights:
         patch = json.dumps({"spec": {"suspend": suspended}})
         self.ask("patch", "cronjob", CRONJOB, "--field-manager=bootstrap", f"--patch={patch}")
 
-    def start(self, name: str, shards: int, inventory: str = "", tier: str = "smoke") -> str:
+    def start(self, name: str, shards: int, inventory: str = "", profile: str = "smoke") -> str:
         """Start a night by hand; return the name of its Job. inventory: another ConfigMap of the inventory."""
         job = self.ask(
             "create", "job", name, f"--from=cronjob/{CRONJOB}", "--dry-run=client", "--output=json"
@@ -132,7 +132,7 @@ class Nights:
         pod = job["spec"]["template"]["spec"]
         for container in pod["containers"]:
             container["args"] = [each.replace("/3@", f"/{shards}@") for each in container["args"]]
-            container["args"].append(f"--profile={tier}")
+            container["args"].append(f"--profile={profile}")
         for volume in pod["volumes"]:
             if volume["name"] == "inventory" and inventory:
                 volume["configMap"]["name"] = inventory
@@ -434,7 +434,7 @@ def test_a_suspended_cronjob_triggers_an_alert_on_the_vps(nights: Nights, watch:
 def test_in_cluster_conformance_run_matches_the_pins_of_an_outside_run(kept: Kept, nights: Nights) -> None:
     nights.apply(*WIDE)
     accepted = nights.copy_inventory("accepted", {SETTINGS: _settings_accepting(kept, *OWN_OBJECTS)})
-    job = nights.start("conformance", 3, inventory=accepted, tier="conformance")
+    job = nights.start("conformance", 3, inventory=accepted, profile="conformance")
     assert nights.end(job) == "Complete", nights.said(job)
     pinned = pins.parse(labs.INVENTORY.with_suffix(pins.SUFFIX).read_text())
     outside = {name for name, pin in pinned.items() if (pin.profile, pin.expected) == ("conformance", "run")}

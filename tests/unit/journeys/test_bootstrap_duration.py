@@ -10,11 +10,11 @@ from clusterspec.core import paths
 from clusterspec.core.findings.finding import Finding
 from clusterspec.journeys.shared.record import FINDINGS_FILTER
 from clusterspec.steps.bootstrap.turnkey import check_bootstrap_duration
-from clusterspec.target.inventory import Planned, load
+from clusterspec.target.inventory import Inventory, load
 
 
 def run_step(file: Path, seconds: float) -> list[Finding]:
-    inventory, findings = Planned.of(load(file)), list[Finding]()
+    inventory, findings = Inventory.of(load(file)), list[Finding]()
     bootstrap: Any = SimpleNamespace(phases=[SimpleNamespace(started=0, seconds=seconds, layer="03")])
     record: Any = lambda _what, value: value  # noqa: E731
     token = FINDINGS_FILTER.set(lambda found: findings.extend(found) or ())

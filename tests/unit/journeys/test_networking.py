@@ -29,10 +29,10 @@ from clusterspec.target.inventory import load
 from clusterspec.target.inventory.errors import LeftOut
 from clusterspec.target.inventory.parts import Paths
 from clusterspec.target.inventory.services import Service
-from clusterspec.target.inventory.views import Planned
+from clusterspec.target.inventory.views import Inventory
 from tests.recorded import answers
 
-LAB = Planned.of(load(Path(__file__).parents[3] / "inventories/lab.toml"))
+LAB = Inventory.of(load(Path(__file__).parents[3] / "inventories/lab.toml"))
 HOSTS = {str(each.host) for each in LAB.services.values() if each.host}
 DEFAULT = Response(404, {}, b"default backend - 404")
 

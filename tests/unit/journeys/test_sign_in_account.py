@@ -7,7 +7,7 @@ import pytest
 
 from clusterspec.journeys.shared.sentences import Sentence
 from clusterspec.journeys.steps.journey import Journey
-from clusterspec.target.inventory import InventoryErrors, Planned, load, needs
+from clusterspec.target.inventory import Inventory, InventoryErrors, load, needs
 from clusterspec.target.secret import Secret
 
 INVENTORY = """
@@ -49,7 +49,7 @@ def get_account(tmp_path):
         return tmp_path / name
 
     def run(inventory):
-        planned = Planned.of(inventory)
+        planned = Inventory.of(inventory)
         journey = Journey(Sentence(planned, None), SECRETS.__getitem__, Secret)
         request = SimpleNamespace(getfixturevalue={"journey": journey}.__getitem__)
         return import_steps("any_account").the_account(planned, write_credential, request)

@@ -11,7 +11,7 @@ import pytest
 from clusterspec.probes.network import proxy_variables
 from clusterspec.probes.vantage import ExecVantage, LocalVantage, NamespaceVantage, Vantage
 from clusterspec.target import vantages
-from clusterspec.target.inventory import Inventory, PowerCommands, Service, VantageSpec, load
+from clusterspec.target.inventory import ParsedInventory, PowerCommands, Service, VantageSpec, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.power import CommandPower
 from clusterspec.target.target import Target
@@ -22,7 +22,7 @@ MINIMAL = load(GOOD / "minimal.toml")
 HERE = VantageSpec(kind="local")
 
 
-def target(inventory: Inventory) -> Target:
+def target(inventory: ParsedInventory) -> Target:
     return Target("it", "existing", inventory, Path("/kubeconfig"), "uid", vantages.open_all(inventory))
 
 

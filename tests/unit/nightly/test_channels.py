@@ -34,7 +34,7 @@ def test_healthchecks_gets_start_and_result_pings_with_the_same_run_id(watchers:
     assert watchers.pings[-1][1].splitlines() == [
         "core is red: CoreDNS has no pod (6 scenarios)",
         "- CoreDNS has no pod (6 scenarios)",
-        "run: 20261222T023000Z-aaaaaa; tier: conformance; 5 min 00 s",
+        "run: 20261222T023000Z-aaaaaa; profile: conformance; 5 min 00 s",
         "scenarios: 1 pass, 6 fail",
     ]
 

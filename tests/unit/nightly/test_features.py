@@ -159,9 +159,9 @@ def test_a_schedule_shares_no_state_series_or_heartbeat_with_the_nightly_run(con
 
 
 def test_the_nightly_run_keeps_the_metrics_of_a_frequent_profile(config):
-    report(schedules.configure(replace(config, tier="smoke"), [], None, 15), ALL_PASS)
+    report(schedules.configure(replace(config, profile="smoke"), [], None, 15), ALL_PASS)
     report(config, ALL_PASS)
-    assert {tier for tier, _ in read_metric(config, "scenario_success")} == {"smoke", "conformance"}
+    assert {profile for profile, _ in read_metric(config, "scenario_success")} == {"smoke", "conformance"}
 
 
 def test_monitor_bound_to_a_schedule_gets_results_only_from_that_schedule(config, watchers):

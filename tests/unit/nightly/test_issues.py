@@ -54,7 +54,7 @@ def test_red_runs_keep_one_issue_open_until_a_green_run(forge: Forge) -> None:
 
 
 def test_green_run_closes_the_issues_of_the_profiles_that_it_covers(forge: Forge) -> None:
-    forge.hears(replace(RED, tier="smoke"), replace(RED, tier="all"), GREEN)
+    forge.hears(replace(RED, profile="smoke"), replace(RED, profile="all"), GREEN)
     assert [state for _, state in forge.states()] == ["closed", "open"]
 
 

@@ -6,13 +6,13 @@ from pathlib import Path
 import pytest
 
 from clusterspec.core import paths
-from clusterspec.target.inventory import Inventory, InventoryErrors, load, write
+from clusterspec.target.inventory import InventoryErrors, ParsedInventory, load, write
 
 START = "2027-01-09T18:00:00+01:00"
 BEGINS = datetime(2027, 1, 9, 17, tzinfo=UTC).timestamp()
 
 
-def with_window(folder: Path, keys: str) -> Inventory:
+def with_window(folder: Path, keys: str) -> ParsedInventory:
     file = folder / "lab.toml"
     file.write_text(
         f'{write(load(paths.LAB_INVENTORY))}\n[[nightly.maintenance]]\nreason = "disks"\n{keys}\n'.replace(

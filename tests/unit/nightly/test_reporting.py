@@ -177,7 +177,7 @@ def test_exception_in_one_channel_does_not_stop_the_others(
 
 def test_metrics_of_a_former_profile_are_removed(order: NightlyConfig, tmp_path: Path) -> None:
     def after(profile: str) -> set[str]:
-        assert [*channels.report_outcome(dataclasses.replace(order, tier=profile), GREEN)] == []
+        assert [*channels.report_outcome(dataclasses.replace(order, profile=profile), GREEN)] == []
         for file in tmp_path.glob("*.prom"):
             os.utime(file, (time.time(), time.time()))  # the file system has a clock of its own
         return {file.stem.rpartition("-")[2] for file in tmp_path.glob("*.prom")}

@@ -133,7 +133,7 @@ def test_gate_blames_host_overload_only_at_the_extension_cap(
     host: BusyHost, slowdown: float, headline: str
 ) -> None:
     host.set_slowdown(slowdown)
-    inventory = SimpleNamespace(patience={"workload": Timeouts(60)})
+    inventory = SimpleNamespace(timeouts={"workload": Timeouts(60)})
     context: Any = SimpleNamespace(inventory=inventory, alive=tuple, log=lambda _unit: None)
     gate: Gate[Any] = Gate(lambda _context: ["no pod"], "Gitea is ready", timeouts="workload")
     with pytest.raises(ProvisioningFailed, match=headline):

@@ -29,7 +29,7 @@ from clusterspec.target.events import (
 )
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, PlanError, Unit
-from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory import ParsedInventory, load
 
 TABLE = {
     "short": Timeouts(within=0.2, every=0.01),
@@ -37,7 +37,7 @@ TABLE = {
     "slow": Timeouts(within=600, every=1),
     "held": Timeouts(within=60, every=1, hold=2),
 }
-INVENTORY = dataclasses.replace(load(Path(__file__).parent / "inventory/good/minimal.toml"), patience=TABLE)
+INVENTORY = dataclasses.replace(load(Path(__file__).parent / "inventory/good/minimal.toml"), timeouts=TABLE)
 
 
 @dataclasses.dataclass
@@ -48,7 +48,7 @@ class World:
     happened: list[str] = dataclasses.field(default_factory=list)
 
     @property
-    def inventory(self) -> Inventory:
+    def inventory(self) -> ParsedInventory:
         return INVENTORY
 
     def alive(self) -> list[str]:

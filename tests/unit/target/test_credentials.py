@@ -10,7 +10,7 @@ from unittest import mock
 import pytest
 
 from clusterspec.target import credential_files, credentials
-from clusterspec.target.inventory import Credential, Inventory, SecretRef, load
+from clusterspec.target.inventory import Credential, ParsedInventory, SecretRef, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.secret import Secret
 
@@ -18,7 +18,7 @@ MINIMAL = Path(__file__).parent / "inventory/good/minimal.toml"
 VALUE = "canary-5f1d"
 
 
-def with_credential(**source: object) -> Inventory:
+def with_credential(**source: object) -> ParsedInventory:
     return replace(load(MINIMAL), credentials={"kubeconfig": Credential(**source)})  # type: ignore[arg-type]
 
 
@@ -26,7 +26,7 @@ def nothing_in_cluster(namespace: str, name: str) -> dict[str, str]:
     raise AssertionError(f"asked for {namespace}/{name}")
 
 
-def resolve(inventory: Inventory, name: str = "kubeconfig") -> Secret:
+def resolve(inventory: ParsedInventory, name: str = "kubeconfig") -> Secret:
     return credentials.load_secret_value(inventory, name, nothing_in_cluster)
 
 

@@ -18,7 +18,7 @@ from clusterspec.reports.record.model import Run
 from clusterspec.target import consent
 from clusterspec.target import kubeconfig as kubeconfigs
 from clusterspec.target.existing import ExistingProvider
-from clusterspec.target.inventory import Capabilities, Inventory, PowerCommands, load
+from clusterspec.target.inventory import Capabilities, ParsedInventory, PowerCommands, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.provider import ProviderOptions, provider_for
 from clusterspec.target.target import Target
@@ -87,12 +87,12 @@ def kubeconfig(port: int) -> str:
     )
 
 
-def inventory(identity: str | None = None, **more: Any) -> Inventory:
+def inventory(identity: str | None = None, **more: Any) -> ParsedInventory:
     read = load(MINIMAL)
     return replace(read, cluster=replace(read.cluster, identity=identity), **more)
 
 
-def problem(cluster_inventory: Inventory) -> UserError:
+def problem(cluster_inventory: ParsedInventory) -> UserError:
     with pytest.raises(UserError) as raised:
         ExistingProvider(cluster_inventory).check()
     return raised.value
@@ -199,7 +199,7 @@ def test_existing_cluster_is_never_built_or_destroyed(verb: str) -> None:
         getattr(ExistingProvider(inventory(IDENTITY)), verb)()
 
 
-def target_of(read: Inventory, *, provider: str = "existing", identity: str = IDENTITY) -> Target:
+def target_of(read: ParsedInventory, *, provider: str = "existing", identity: str = IDENTITY) -> Target:
     return Target(read.cluster.name, provider, read, Path("/kubeconfig"), identity, {})
 
 

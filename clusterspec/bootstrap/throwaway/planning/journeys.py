@@ -6,7 +6,7 @@ from pathlib import Path
 from urllib.parse import urlsplit
 
 from clusterspec.bootstrap.throwaway.planning.applications import Application
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 
 _HOST = re.compile(r"(?:://|\")([a-z0-9][a-z0-9-]*)(\.[a-z0-9{][\w.{}-]*)", re.IGNORECASE)
 _QUOTED = re.compile(r'"([^"\n]+)"')
@@ -36,7 +36,7 @@ def describe_scenario(file: Path, lines: Iterable[str]) -> str:
     return "\n".join((f'"{file.stem}"', *lines))
 
 
-def list_sign_ins(files: Iterable[Path], inventory: Inventory) -> Iterator[tuple[str, frozenset[str]]]:
+def list_sign_ins(files: Iterable[Path], inventory: ParsedInventory) -> Iterator[tuple[str, frozenset[str]]]:
     """Yield the text of each feature in which a user signs in, with the hosts of that user's login form."""
     issuers = [urlsplit(inventory.identity.issuer).hostname or ""] if inventory.identity else []
     for file in files:

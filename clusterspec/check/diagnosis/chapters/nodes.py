@@ -29,7 +29,7 @@ from clusterspec.probes.secret_stores import printed
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import anonymous
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Node as Planned
+from clusterspec.target.inventory import Node as InventoryNode
 
 READY = "True"
 UNKNOWN = "Unknown"
@@ -48,7 +48,7 @@ class Plan:
 
     """
 
-    nodes: tuple[Planned, ...]
+    nodes: tuple[InventoryNode, ...]
     version: str
     vip: str
     pod_network: IPv4Network
@@ -77,7 +77,7 @@ class Observations:
     optional: frozenset[str] | Unavailable = UNRECORDED
 
     @property
-    def pairs(self) -> tuple[tuple[Planned, Node], ...]:
+    def pairs(self) -> tuple[tuple[InventoryNode, Node], ...]:
         """Each inventory node that exists in the cluster, paired with its Node object."""
         plan = value_or(self.plan, None)
         if plan is None:

@@ -16,7 +16,7 @@ from clusterspec.lab.faults.kinds.together import Together
 from clusterspec.probes.observability import dispatch, flows, logs, notifications, series
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.servers import Backend
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.target import Target
 
 _APPS_API, _CORE_API = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
@@ -60,7 +60,7 @@ def _find_missing_node_series(target: Target) -> Iterator[Finding]:
 
 
 def _check_log_rates(target: Target) -> Iterator[Finding]:
-    settings = Planned.of(target.inventory).logs
+    settings = Inventory.of(target.inventory).logs
     store = logs.make_log_store(
         settings.kind, Backend(target_access.connect_api(target), settings.service, settings.port)()
     )

@@ -20,7 +20,7 @@ from clusterspec.lab.faults.kinds.patches import Also, TextReplaced
 from clusterspec.lab.faults.kinds.process import ProgramInterrupted
 from clusterspec.lab.faults.kinds.together import Together
 from clusterspec.probes.observability import alertmanager, prometheus, retention
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.target import Target
 
 _APPS_API, _CORE_API = "/apis/apps/v1/namespaces", "/api/v1/namespaces"
@@ -51,7 +51,7 @@ def _expose_node_port(namespace: str, name: str, port: int) -> ObjectAdded:
 
 def _check_metrics_capacity(target: Target) -> Iterator[Finding]:
     usage = retention.measure_metrics_store(monitoring.connect_prometheus(target), time.time())
-    return retention.check_space(usage, Planned.of(target.inventory).metrics.retention)
+    return retention.check_space(usage, Inventory.of(target.inventory).metrics.retention)
 
 
 def _build_rule_file(expression: str) -> str:

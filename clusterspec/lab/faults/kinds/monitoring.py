@@ -20,7 +20,7 @@ from clusterspec.probes.observability.servers import Backend, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http
 from clusterspec.target.gates import Gate
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.target import Target
 
 _AUTHOR = "clusterspec"
@@ -87,13 +87,13 @@ class Silenced(FaultKind):
 
 def connect_prometheus(target: Target) -> Server:
     """Return the target's Prometheus. Raises `Failed`."""
-    settings = Planned.of(target.inventory).metrics
+    settings = Inventory.of(target.inventory).metrics
     return Backend(target_access.connect_api(target), settings.service, settings.port, settings.path)()
 
 
 def connect_alertmanager(target: Target) -> Server:
     """Return the target's Alertmanager. Raises `Failed`."""
-    settings = Planned.of(target.inventory).alerts
+    settings = Inventory.of(target.inventory).alerts
     return Backend(target_access.connect_api(target), settings.service, settings.port, settings.path)()
 
 

@@ -32,7 +32,7 @@ from clusterspec.probes.tailnet.survey import Findings, Survey
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
 from clusterspec.target import certificates, credential_files, tailnet
 from clusterspec.target.gates import Gate
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.needs import explain_first_unmet
 from clusterspec.target.inventory.tailnet import HEADSCALE_API_CREDENTIAL, HEADSCALE_CA_CREDENTIAL
 from clusterspec.target.target import Target
@@ -143,7 +143,7 @@ class PreferenceSet(_InTailnet, Change):
 
     def _get_client(self, target: Target, host: str) -> Client:
         if host == "vps":
-            return Client(target.vantages["vps"], Planned.of(target.inventory).tailnet.client)
+            return Client(target.vantages["vps"], Inventory.of(target.inventory).tailnet.client)
         return clients.client(target_access.require_lab(target), host)
 
 
@@ -204,7 +204,7 @@ class ControlStopped(FaultKind):
             return not isinstance(survey.control.members(), NetworkFailure)
 
     def _control_service(self, target: Target, verb: str) -> None:
-        planned = Planned.of(target.inventory)
+        planned = Inventory.of(target.inventory)
         service = str(planned.tailnet.service)
         argv = ["systemctl", verb, service]
         if planned.vps.services == "s6":

@@ -21,7 +21,7 @@ if TYPE_CHECKING:
 
     from clusterspec.lab.lab import Lab
     from clusterspec.lab.units.layer_02_services.powerdns_api import PowerDns
-    from clusterspec.target.inventory import Strict
+    from clusterspec.target.inventory import StrictInventory
     from clusterspec.target.secret import Secret
 
 TTL = 3600
@@ -35,7 +35,7 @@ _SERIAL_INDEX = 2
 """The index of the serial in a SOA record."""
 
 
-def desired_records(inventory: Strict) -> dict[tuple[str, str], tuple[str, ...]]:
+def desired_records(inventory: StrictInventory) -> dict[tuple[str, str], tuple[str, ...]]:
     """Return the records that the zone must have, by name and type; all names end with a dot.
 
     The serial is that of a new zone: today's date, so that the secondary considers a rebuilt zone newer.

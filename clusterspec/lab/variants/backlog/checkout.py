@@ -7,21 +7,21 @@ from typing import Any
 
 from clusterspec.lab.lab import Lab, require_section
 from clusterspec.target.graph import Layer, Unit
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 from clusterspec.target.inventory.services import Repository
 
 FOLDER = "platform"
 _PROGRAMS = "programs"
 
 
-def completed(inventory: Strict, workspace: Path) -> Strict:
+def completed(inventory: StrictInventory, workspace: Path) -> StrictInventory:
     """Return the inventory with `[repository]` set to the checkout, with the lab's programs and clusterspec on PATH."""
     search_path = f"{workspace / _PROGRAMS}:{Path(sys.executable).parent}"
     environment = ("sh", "-c", 'PATH="$0:$PATH" exec ./enter "$@"', search_path)
     return replace(inventory, repository=Repository(workspace / FOLDER, environment=environment))
 
 
-def with_repository_commands(inventory: Strict, **commands: Any) -> Strict:
+def with_repository_commands(inventory: StrictInventory, **commands: Any) -> StrictInventory:
     """Return the inventory with further keys of `[repository]`."""
     return replace(
         inventory, repository=replace(require_section(inventory.repository, "repository"), **commands)

@@ -1,7 +1,7 @@
 """The topology of a home network: nodes and a workstation behind a router, and a few machines on the internet."""
 
 from clusterspec.lab.topology import GATEWAY_PUBLIC_IP, PUBLIC_CIDR, Host, Network, Nic, Route, Topology
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 
 # The hostnames of the home router and of the DNS hosting provider's server.
 ROUTER, DNS_PROVIDER = "router", "hoster"
@@ -14,7 +14,7 @@ WEB_PORTS = (80, 443)
 _ROUTER_LAN_IPV6 = "2001:db8:42::1"
 
 
-def topology(inventory: Strict) -> Topology:
+def topology(inventory: StrictInventory) -> Topology:
     """Return the hosts and networks. Only the router, the workstation and the internet client have IPv6."""
     addresses = inventory.lab
     default_route = Route("default", str(addresses.gateway))

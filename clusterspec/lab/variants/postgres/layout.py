@@ -1,12 +1,12 @@
 """The topology of one isolated network: the nodes, the object store and a workstation."""
 
 from clusterspec.lab.topology import Host, Network, Nic, Route, Topology
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 
 STORE, STORE_ADDRESS = "store", "192.168.44.20"
 
 
-def topology(inventory: Strict) -> Topology:
+def topology(inventory: StrictInventory) -> Topology:
     """Return the hosts and network. The gateway forwards nothing, but nodes need a default route to reach Services."""
     gateway = str(inventory.lab.gateway)
     routes = (Route("default", gateway),)

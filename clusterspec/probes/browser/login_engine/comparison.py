@@ -37,44 +37,44 @@ if TYPE_CHECKING:
 
 
 def compare_sessions(
-    driver: Driver, progress: Progress, patience: float, *, is_open: bool = False
+    driver: Driver, progress: Progress, base_wait: float, *, is_open: bool = False
 ) -> Comparison:
     """Compare the start URL without and with the window's session. `is_open` means that the window has just opened it.
 
     Some applications show their login page to signed-in users too, so the root of the site may replace such a URL.
     """
     start_url = progress.request.url
-    comparison = _compare_url(driver, progress, start_url, patience, is_open=is_open)
+    comparison = _compare_url(driver, progress, start_url, base_wait, is_open=is_open)
     if comparison.problem and offers.rank_login_control("", start_url):
-        at_root = _compare_url(driver, progress, urljoin(start_url, "/"), patience, is_open=False)
+        at_root = _compare_url(driver, progress, urljoin(start_url, "/"), base_wait, is_open=False)
         return comparison if at_root.problem and not at_root.is_denied else at_root
     return comparison
 
 
 def _compare_url(
-    driver: Driver, progress: Progress, url: str, patience: float, *, is_open: bool
+    driver: Driver, progress: Progress, url: str, base_wait: float, *, is_open: bool
 ) -> Comparison:
     anonymous, signed_in = Progress(progress.request, has_session=False), progress.copy_for_tab()
     try:
         with driver.open_tab(has_session=False) as tab:
-            delay = _watch_tab(tab, anonymous, url, patience, lambda: _choose_anonymous_wait(anonymous))
+            delay = _watch_tab(tab, anonymous, url, base_wait, lambda: _choose_anonymous_wait(anonymous))
         if is_open:  # by now, the window's page has had as long to show a login
             progress.signed_out_page = anonymous.seen
             progress.seen = seen if (seen := driver.observe()).screen else progress.seen
             return judge_comparison(url, anonymous, progress)
         with driver.open_tab(has_session=True) as tab:
-            _watch_tab(tab, signed_in, url, patience, lambda: _choose_wait(url, anonymous, signed_in, delay))
+            _watch_tab(tab, signed_in, url, base_wait, lambda: _choose_wait(url, anonymous, signed_in, delay))
     except BrowserError as error:
         return Comparison(f"{strip_query(url)} does not load again: {driver.classify_error(error)}")
     return judge_comparison(url, anonymous, signed_in)
 
 
 def _watch_tab(
-    tab: Driver, side: Progress, url: str, patience: float, choose_wait: Callable[[], float]
+    tab: Driver, side: Progress, url: str, base_wait: float, choose_wait: Callable[[], float]
 ) -> float:
     """Open a URL, and observe it until it has been idle for long enough. Return its longest pause before that."""
     tab.open(url)
-    timer, longest_pause, waited = IdleTimer(patience), 0.0, 0.0
+    timer, longest_pause, waited = IdleTimer(base_wait), 0.0, 0.0
     started_at, deadline = tab.read_clock(), deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
     while (polled_at := tab.read_clock()) < started_at + deadline.limit:
         seen = tab.observe()

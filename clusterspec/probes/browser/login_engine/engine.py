@@ -42,13 +42,13 @@ _MAX_ACTIONS = 16
 class Engine:
     """One login. Each poll of the page leads to an action, an outcome or another poll.
 
-    `patience` is the base wait in seconds for an idle page to change.
+    `base_wait` is the base wait in seconds for an idle page to change.
     """
 
     def __init__(
-        self, driver: Driver, cleanup: ExitStack, patience: float, *, has_session: bool = False
+        self, driver: Driver, cleanup: ExitStack, base_wait: float, *, has_session: bool = False
     ) -> None:
-        self._driver, self._request, self._patience = driver, driver.request, patience
+        self._driver, self._request, self._base_wait = driver, driver.request, base_wait
         self._credentials = Credentials(driver, cleanup)
         self.progress = Progress(driver.request, has_session=has_session)
         self._actions = Actions(driver, self.progress, self._credentials)
@@ -118,7 +118,7 @@ class Engine:
 
     def _poll_until_action_or_outcome(self) -> Outcome | None:
         """Return the login's outcome, or None after performing an action."""
-        driver, progress, timer = self._driver, self.progress, IdleTimer(self._patience)
+        driver, progress, timer = self._driver, self.progress, IdleTimer(self._base_wait)
         verdict: Verdict | None = None
         verdict_held_for = 0.0  # the verdict is the same, even if the page changes
         started_at, deadline = driver.read_clock(), deadlines.Deadline(PAGE_TIMEOUT_SECONDS)
@@ -127,7 +127,7 @@ class Engine:
             if outcome := self._detect_end(None):
                 return outcome
             # A page whose last script never loads can still be usable.
-            if progress.seen.is_navigating and driver.read_clock() < started_at + 2 * self._patience:
+            if progress.seen.is_navigating and driver.read_clock() < started_at + 2 * self._base_wait:
                 continue
             seen = progress.seen = driver.observe()
             if (screen := seen.screen) is None:
@@ -157,7 +157,7 @@ class Engine:
         progress, start_url = self.progress, self._request.url
         if verdict.needs_comparison:
             comparison = compare_sessions(
-                self._driver, progress, self._patience, is_open=progress.relies_on_saved_session
+                self._driver, progress, self._base_wait, is_open=progress.relies_on_saved_session
             )
             progress.comparisons.append((screen, comparison))
             return None

@@ -8,7 +8,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 
 Outcome = Arrived | NeedsPerson | Refused | Stuck | NetworkFailure
 IDENTITY_PROVIDER_LABEL = "the identity provider"
-PATIENCE_SECONDS = 5.0
+BASE_WAIT_SECONDS = 5.0
 """Seconds to wait for an idle page to change. Clear evidence shortens the wait, and no evidence extends it."""
 
 

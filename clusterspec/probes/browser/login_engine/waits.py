@@ -1,6 +1,6 @@
-"""Measure how long a page has been idle. Every duration is a multiple of the login's `patience`.
+"""Measure how long a page has been idle. Every duration is a multiple of the login's `base_wait`.
 
-With the default `patience`, `BRIEF` is 1 s, `NORMAL` 5 s and `LONG` 15 s.
+With the default `base_wait`, `BRIEF` is 1 s, `NORMAL` 5 s and `LONG` 15 s.
 """
 
 from __future__ import annotations
@@ -43,14 +43,14 @@ class IdleTimer:
 
     """
 
-    def __init__(self, patience: float) -> None:
-        self._patience = patience
+    def __init__(self, base_wait: float) -> None:
+        self._base_wait = base_wait
         self.previous: Screen | None = None
         self.elapsed = self.unchanged_for = self.idle_for = 0.0
 
     def add_poll(self, seen: Observation, screen: Screen, seconds: float) -> None:
         """Count a poll that took this long."""
-        self.elapsed = min(seconds, _LONGEST_POLL_SECONDS) / self._patience
+        self.elapsed = min(seconds, _LONGEST_POLL_SECONDS) / self._base_wait
         is_unchanged, self.previous = screen == self.previous, screen
         is_blank = is_placeholder(screen) and seen.status < HTTPStatus.BAD_REQUEST
         is_busy = seen.is_navigating or seen.is_awaiting_content or is_blank

@@ -14,8 +14,8 @@ from clusterspec.probes.browser.login_engine import verdicts
 from clusterspec.probes.browser.login_engine.driver import Driver
 from clusterspec.probes.browser.login_engine.engine import Engine
 from clusterspec.probes.browser.login_engine.request import (
+    BASE_WAIT_SECONDS,
     IDENTITY_PROVIDER_LABEL,
-    PATIENCE_SECONDS,
     LoginRequest,
     Outcome,
 )
@@ -84,7 +84,7 @@ def complete_flow(
         window = Window(cast("Visitor", SimpleNamespace(context=context, page=page)))
         window.visited.append(page.url)
         request = LoginRequest("", username, password, is_in_flow)  # no start URL: the login has begun
-        engine = Engine(Driver(window, request, cleanup, is_built_in=True), cleanup, PATIENCE_SECONDS)
+        engine = Engine(Driver(window, request, cleanup, is_built_in=True), cleanup, BASE_WAIT_SECONDS)
         try:
             outcome = engine.resume(has_ended)
         except BrowserError:

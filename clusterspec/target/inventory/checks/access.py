@@ -236,7 +236,7 @@ def _check_timeout_names(timeout_settings: Mapping[str, Timeouts], dns: Dns | No
     for name in unset_names:
         for similar_name in difflib.get_close_matches(name, unknown_names, n=1, cutoff=0.75):
             yield Mistake(
-                f"patience.{similar_name}",
+                f"timeouts.{similar_name}",
                 f'an unknown key (did you mean "{name}"?)',
                 f'a duration for "{name}", which steps need',
             )
@@ -246,7 +246,7 @@ def _check_poll_intervals(timeout_settings: Mapping[str, Timeouts]) -> Iterator[
     for name, timeout in timeout_settings.items():
         if timeout.every > timeout.within:
             yield Mistake(
-                f"patience.{name}.every",
+                f"timeouts.{name}.every",
                 f"{timeout.every:g} s",
                 f"at most the timeout ({timeout.within:g} s, set by `within`)",
             )
@@ -362,8 +362,8 @@ CHECKS = (
     Check(_check_vantages, ("cluster", "vantages"), whole=("vantages",)),
     Check(_check_lab_machines, ("cluster", "nodes", "vantages"), whole=("vantages",)),
     Check(_check_lab_keys, ("cluster", "nodes", "node", "vips", "pools", "routes"), whole=("nodes", "pools")),
-    Check(_check_timeout_names, ("patience", "dns"), whole=("patience",)),
-    Check(_check_poll_intervals, ("patience",)),
+    Check(_check_timeout_names, ("timeouts", "dns"), whole=("timeouts",)),
+    Check(_check_poll_intervals, ("timeouts",)),
     Check(_check_capabilities, ("cluster", "capabilities")),
     Check(_check_power, ("cluster", "capabilities", "power")),
     Check(_check_nightly, ("cluster", "credentials", "nightly"), whole=("credentials",)),

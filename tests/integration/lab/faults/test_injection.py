@@ -22,9 +22,9 @@ from pathlib import Path
 from clusterspec.lab.faults import journal
 
 with (
-    journal.entry(Path(sys.argv[1], "known"), "something_broken", {"was": 7}, ""),
-    journal.entry(Path(sys.argv[1], "rebuilt"), "something_broken", {"was": 7}, "of the one before"),
-    journal.entry(Path(sys.argv[1], "unknown"), "of_another_checkout", {"was": 7}, ""),
+    journal.write_entry(Path(sys.argv[1], "known"), "something_broken", {"was": 7}, ""),
+    journal.write_entry(Path(sys.argv[1], "rebuilt"), "something_broken", {"was": 7}, "of the one before"),
+    journal.write_entry(Path(sys.argv[1], "unknown"), "of_another_checkout", {"was": 7}, ""),
 ):
     os.kill(os.getpid(), signal.SIGKILL)
 """

@@ -36,7 +36,7 @@ SignIn = Callable[..., Outcome]
 RIGHT, WRONG = "right-password", "wrong-password"
 AT, ENDPOINT, BACK = f"https://{PROVIDER}", f"{ISSUER}/protocol/auth", redirect(f"{CALLBACK}?code=c")
 ARRIVED = Arrived(FRONT)
-PATIENCE_SECONDS = 1.0
+BASE_WAIT_SECONDS = 1.0
 
 
 def checked(then: Said, otherwise: Said) -> Handler:
@@ -164,7 +164,7 @@ def sign_in(served: Sites, chromium: Browser) -> SignIn:
         is_public = Stranger(served, served.roots, frozenset()).is_served
         with chromium.visitor(served) as visitor:
             account = account or Account(PROVIDER, "anna", password)
-            return any_login.sign_in(visitor, FRONT, account, is_public, PATIENCE_SECONDS)
+            return any_login.sign_in(visitor, FRONT, account, is_public, BASE_WAIT_SECONDS)
 
     return login
 

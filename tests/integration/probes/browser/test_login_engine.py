@@ -13,10 +13,10 @@ from clusterspec.probes.browser.session import Browser, host_of
 from tests.integration.probes.browser.test_any_login import (
     AT,
     BACK,
+    BASE_WAIT_SECONDS,
     BUTTON,
     ENDPOINT,
     ONE_PAGE,
-    PATIENCE_SECONDS,
     RIGHT,
     START,
     WRONG,
@@ -257,7 +257,7 @@ def sign_in(servers: Sites, window: Window) -> SignIn:
         request = user_login.LoginRequest(
             FRONT, "anna", password, lambda url: host_of(url) in hosts, **fields
         )
-        return user_login.sign_in(window, request, patience=PATIENCE_SECONDS)
+        return user_login.sign_in(window, request, base_wait=BASE_WAIT_SECONDS)
 
     return run
 
@@ -328,7 +328,7 @@ def test_an_ended_session_or_a_general_block_is_noticed(
 ) -> None:
     assert sign_in(OWN_FORM, hosts=[APP]) == Arrived(FRONT)
     servers.answer = Web({FRONT: later})
-    assert user_login.explain_lost_session(window, REQUEST, PATIENCE_SECONDS) == problem
+    assert user_login.explain_lost_session(window, REQUEST, BASE_WAIT_SECONDS) == problem
 
 
 def test_a_permission_denied_heading_is_detected_after_a_long_navigation_menu(sign_in: SignIn) -> None:

@@ -14,9 +14,9 @@ from tests.integration.probes.browser.test_any_login import (
     ARRIVED,
     AT,
     BACK,
+    BASE_WAIT_SECONDS,
     ENDPOINT,
     ONE_PAGE,
-    PATIENCE_SECONDS,
     PROVIDERS,
     RIGHT,
     Answers,
@@ -77,7 +77,7 @@ def sign_in_with(servers: Sites, chromium: Browser, responses: Answers) -> user_
     servers.answer = Web({**logins.healthy(), **ONE_PAGE, **responses})
     request = user_login.LoginRequest(FRONT, "anna", RIGHT, lambda url: url.startswith(f"{AT}/"), SEED)
     with chromium.visitor(servers) as visitor:
-        return user_login.sign_in(Window(visitor), request, patience=PATIENCE_SECONDS)
+        return user_login.sign_in(Window(visitor), request, base_wait=BASE_WAIT_SECONDS)
 
 
 def test_delayed_validation_finishes_before_the_form_is_submitted(servers: Sites, chromium: Browser) -> None:

@@ -16,7 +16,7 @@ __all__ = ["_elsewhere"]
 OWNER = """
 import subprocess, sys
 from clusterspec.target.resources import process_locks as living
-with living.folder("trial", "abc123") as mine:
+with living.create_locked_folder("trial", "abc123") as mine:
     child = subprocess.Popen(["sleep", "600"], env={"HOME": str(mine), "PATH": "/usr/bin:/bin"}, start_new_session=True)
     while not open(f"/proc/{child.pid}/cmdline").read():
         pass  # it is there, and not yet its final command line

@@ -8,7 +8,7 @@ from types import SimpleNamespace
 import pytest
 
 from clusterspec.runner.fixtures import scratch
-from clusterspec.target.inventory import InventoryErrors, LeftOut, Strict, load
+from clusterspec.target.inventory import InventoryErrors, LeftOut, StrictInventory, load
 
 COMMANDS = 'create = ["up", "{name}"]\ndelete = ["down", "--name={name}"]\n'
 PATCH = '[[throwaway.patches]]\nobject = "Deployment a/b"\n'
@@ -74,7 +74,9 @@ def test_internet_lists_hostnames_and_networks_and_is_empty_if_missing(load_tabl
 )
 def test_missing_credential_names_the_table_that_the_run_reads(tmp_path, provider, table):
     (tmp_path / "inventory.toml").write_text("schema = 1\n")
-    target = SimpleNamespace(provider=provider, inventory=Strict.of(load(tmp_path / "inventory.toml")))
+    target = SimpleNamespace(
+        provider=provider, inventory=StrictInventory.of(load(tmp_path / "inventory.toml"))
+    )
     fixture = inspect.unwrap(scratch.credential)(target, None)
     with pytest.raises(LeftOut, match=re.escape(f"the inventory has no [{table}]")):
         next(fixture)("robin")

@@ -24,7 +24,7 @@ from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import Refused, TimedOut, Unreachable
 from clusterspec.probes.pki.expiry import Validity
 from clusterspec.probes.web.http import Response
-from clusterspec.target.inventory import Node as Planned
+from clusterspec.target.inventory import Node as InventoryNode
 from tests.unit.check.diagnosis.by_hand_names import NAMES
 
 CONTROL = {"controlplane0": "10.0.1.1", "controlplane1": "10.0.1.2", "controlplane2": "10.0.1.3"}
@@ -75,7 +75,7 @@ def _running(*names: str) -> tuple[NodeService, ...]:
 NODES = nodes.Observations(
     plan=nodes.Plan(
         nodes=tuple(
-            Planned(name, "controlplane" if name in CONTROL else "worker", IPv4Address(address))
+            InventoryNode(name, "controlplane" if name in CONTROL else "worker", IPv4Address(address))
             for name, address in ADDRESSES.items()
         ),
         version=VERSION,

@@ -15,7 +15,7 @@ from typing import Any, get_args
 from clusterspec.cli.discovery.cluster import Cluster, add_secret_keys
 from clusterspec.cli.discovery.draft import DiscoverySources, collect_facts, render_draft
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory import ParsedInventory, load
 from clusterspec.target.inventory.grammar import (
     REQUIRED,
     Key,
@@ -62,7 +62,7 @@ class Measure:
         return "\n".join([*lines, f"  missing: {', '.join(self.missing)}"])
 
 
-def confirmed(sources: DiscoverySources) -> Inventory:
+def confirmed(sources: DiscoverySources) -> ParsedInventory:
     """Return the draft as it is once its owner has confirmed every guess."""
     api = Api(sources.kubeconfig, sources.workstation)
     facts = collect_facts(sources, add_secret_keys(Cluster.of(api), api), [])
@@ -70,7 +70,7 @@ def confirmed(sources: DiscoverySources) -> Inventory:
     return validate_document(tomllib.loads(render_draft(sure, sources.path).text), sources.path)
 
 
-def measure(draft: Inventory, truth: Inventory) -> Measure:
+def measure(draft: ParsedInventory, truth: ParsedInventory) -> Measure:
     """Compare a draft with the truth."""
     found, true = differing(draft), differing(truth)
     return Measure(
@@ -80,10 +80,10 @@ def measure(draft: Inventory, truth: Inventory) -> Measure:
     )
 
 
-def differing(inventory: Inventory) -> dict[str, Any]:
+def differing(inventory: ParsedInventory) -> dict[str, Any]:
     """Return each key whose value differs from its default, but for those that the owner chooses."""
-    document = get_type_adapter(Inventory).dump_python(inventory, mode="json", exclude_none=True)
-    return {key: value for key, value in _flat(Inventory, document) if not key.startswith(CHOSEN)}
+    document = get_type_adapter(ParsedInventory).dump_python(inventory, mode="json", exclude_none=True)
+    return {key: value for key, value in _flat(ParsedInventory, document) if not key.startswith(CHOSEN)}
 
 
 def _flat(hint: Any, value: Any, place: str = "") -> Iterator[tuple[str, Any]]:

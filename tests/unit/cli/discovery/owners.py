@@ -6,7 +6,7 @@ The truth is `inventories/example-live.toml`.
 from pathlib import Path
 from typing import Any
 
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from tests.unit.cli.discovery.paper import Objects
 
 LABELS = {"name": "app.kubernetes.io/name", "part": "app.kubernetes.io/component"}
@@ -26,7 +26,7 @@ ARGUMENTS = {
 }
 
 
-def built(owner: Inventory) -> Objects:
+def built(owner: ParsedInventory) -> Objects:
     """The objects of the cluster that this inventory describes."""
     objects = Objects()
     for node in owner.nodes:
@@ -141,7 +141,7 @@ def _monitoring(objects: Objects) -> None:
             }
 
 
-def _flux(objects: Objects, owner: Inventory) -> None:
+def _flux(objects: Objects, owner: ParsedInventory) -> None:
     """What `flux bootstrap` creates: the root Kustomization applies itself."""
     given = owner.gitops
     assert given
@@ -159,7 +159,7 @@ def _flux(objects: Objects, owner: Inventory) -> None:
 
 
 def _workload(
-    objects: Objects, owner: Inventory, service: str, kind: str, name: str, said: str, image: str
+    objects: Objects, owner: ParsedInventory, service: str, kind: str, name: str, said: str, image: str
 ) -> None:
     found = owner.services[service]
     pairs = (each.partition("=") for each in said.split(","))

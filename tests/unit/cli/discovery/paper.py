@@ -31,7 +31,7 @@ from clusterspec.lab.units.layer_03_configuration import relying_parties
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.vantage import LocalVantage
 from clusterspec.target import certificates
-from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory import ParsedInventory, load
 from tests.unit.probes.servers import serving
 from tests.unit.target.kubeconfig_files import written
 
@@ -121,7 +121,7 @@ class PaperLab(Lab):
         return ""
 
 
-def built(inventory: Inventory, folder: Path, root: str = "a root certificate") -> Objects:
+def built(inventory: ParsedInventory, folder: Path, root: str = "a root certificate") -> Objects:
     """The objects of the lab. root: the certificate of all its authorities (PEM)."""
     lab = empty(inventory, folder, root)
     with served(lab.objects, folder):
@@ -132,7 +132,7 @@ def built(inventory: Inventory, folder: Path, root: str = "a root certificate") 
     return lab.objects
 
 
-def empty(inventory: Inventory, folder: Path, root: str = "a root certificate") -> PaperLab:
+def empty(inventory: ParsedInventory, folder: Path, root: str = "a root certificate") -> PaperLab:
     """The lab after layer 01."""
     objects = Objects()
     objects.root = root
@@ -214,7 +214,7 @@ def _files(lab: PaperLab) -> None:
     lab.objects.put({"apiVersion": "v1", "kind": "Secret", "metadata": metadata, "data": {"tls.crt": ""}})
 
 
-def _by_others(objects: Objects, inventory: Inventory) -> None:
+def _by_others(objects: Objects, inventory: ParsedInventory) -> None:
     """Add what controllers and kubelets would."""
     for number, node in enumerate(inventory.nodes):
         label = "control-plane" if node.role == "controlplane" else "worker"

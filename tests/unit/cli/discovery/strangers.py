@@ -12,7 +12,7 @@ from typing import Any
 import tomli_w
 
 from clusterspec.cli.discovery.draft import DiscoverySources
-from clusterspec.target.inventory import Inventory, load
+from clusterspec.target.inventory import ParsedInventory, load
 from clusterspec.target.inventory.load import validate_document
 from tests.unit.cli.discovery import paper, town
 from tests.unit.cli.discovery.measure import LAB, truth
@@ -57,7 +57,7 @@ class Stranger:
     """A cluster, and what its owner would write. asked: the requests to its API."""
 
     sources: DiscoverySources
-    truth: Inventory
+    truth: ParsedInventory
     objects: paper.Objects
     asked: list[str]
 

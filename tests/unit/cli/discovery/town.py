@@ -16,7 +16,7 @@ import dns.rrset
 from clusterspec.lab.lab import MANIFESTS
 from clusterspec.lab.units.layer_02_services.zone import desired_records
 from clusterspec.probes.vantage import Completed, LocalVantage
-from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory import ParsedInventory
 from tests.unit.probes.servers import Threaded, serving
 from tests.unit.probes.sites import Answer, Asked, Said
 
@@ -65,7 +65,7 @@ def name_server(records: Records) -> Iterator[int]:
         yield port
 
 
-def zones(lab: Inventory) -> tuple[Records, Records]:
+def zones(lab: ParsedInventory) -> tuple[Records, Records]:
     """The records of the cluster's zone, and those that a public resolver knows besides."""
     own, dns_ = desired_records(lab), cast("Any", lab.dns)
     above = {
@@ -75,7 +75,7 @@ def zones(lab: Inventory) -> tuple[Records, Records]:
     return own, {**own, **above}
 
 
-def logins(lab: Inventory) -> Answer:
+def logins(lab: ParsedInventory) -> Answer:
     """How the applications answer to the start of a login: as Gitea, OpenBao and Synapse do."""
     provider = cast("Any", lab.identity)
 
@@ -97,14 +97,14 @@ def logins(lab: Inventory) -> Answer:
     return answer
 
 
-def routes(lab: Inventory) -> str:
+def routes(lab: ParsedInventory) -> str:
     """The routes of the lab's workstation, as `ip -json route` prints them."""
     default = {"dst": "default", "gateway": str(lab.cluster.gateway), "dev": "eth0", "flags": []}
     own = {"dst": str(lab.cluster.node_network), "dev": "eth0", "protocol": "kernel", "scope": "link"}
     return json.dumps([default, {**own, "prefsrc": str(lab.lab.workstation), "flags": []}])
 
 
-def vps(lab: Inventory) -> str:
+def vps(lab: ParsedInventory) -> str:
     """What the script prints on the lab's VPS; the names are those of its configuration."""
     front = cast("Any", lab.vps)
     assert "server_name" in (MANIFESTS / "public/nginx.conf").read_text()

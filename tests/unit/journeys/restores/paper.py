@@ -30,8 +30,8 @@ class Paper:
     def __init__(self, objects_of, answer=lambda _script: (0, ""), **drills):
         self.objects, self.answer, self.created = objects_of, answer, []
         self.states = {}
-        timeouts = dict.fromkeys(INVENTORY.patience, Waiting(0.01))
-        inventory = replace(INVENTORY, drills=Drills(**drills), patience=timeouts)
+        timeouts = dict.fromkeys(INVENTORY.timeouts, Waiting(0.01))
+        inventory = replace(INVENTORY, drills=Drills(**drills), timeouts=timeouts)
         self.site = RestoreNamespace(self, inventory, self, lambda *_place: self)
         self.drill = RestoreTest(self.site, lambda: objects.taken(self.objects))
 

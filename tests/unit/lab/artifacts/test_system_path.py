@@ -12,7 +12,7 @@ from clusterspec.lab.artifacts.system_path import SystemPath
 from clusterspec.lab.units.layer_01_infrastructure import vps_name_server
 from clusterspec.lab.variants import composition
 from clusterspec.lab.variants.gateway import hosted_zone
-from clusterspec.target.inventory import Strict, load
+from clusterspec.target.inventory import StrictInventory, load
 from clusterspec.target.secret import Secret
 
 TABLES = """
@@ -37,7 +37,7 @@ def test_hosted_zone_database_uses_the_schema_from_the_lab_system(tmp_path: Path
     schema = vps_name_server.SCHEMA.copy_in(tmp_path / "system")
     schema.parent.mkdir(parents=True)
     schema.write_text(TABLES)
-    inventory = Strict.of(load(composition.compose_inventory(["gateway"])))
+    inventory = StrictInventory.of(load(composition.compose_inventory(["gateway"])))
     artifacts = SimpleNamespace(system=tmp_path / "system")
     lab = SimpleNamespace(inventory=inventory, dns=inventory.dns, artifacts=artifacts, root=tmp_path.joinpath)
     hosted_zone._make_database(lab, Secret("key", "made-up-for-this-test"))

@@ -33,7 +33,7 @@ from clusterspec.lab.faults.kinds import (
 from clusterspec.lab.faults.kinds.base import Change, FaultKind
 from clusterspec.lab.faults.kinds.patches import EACH_ELEMENT, TextReplaced, apply_patch
 from clusterspec.lab.faults.kinds.together import Together
-from clusterspec.target.inventory import Planned
+from clusterspec.target.inventory import Inventory
 from clusterspec.target.secret import Secret
 from tests.unit.lab.faults.made import target
 
@@ -424,7 +424,7 @@ def world(tmp_path: Path, monkeypatch: pytest.MonkeyPatch) -> World:
     monkeypatch.setattr(secrets, "_SYNC_TIMEOUTS", replace(secrets._SYNC_TIMEOUTS, every=0.01))
     monkeypatch.setattr(secrets.vault_api, "root_token", lambda _lab: None)
     monkeypatch.setattr(secrets.vault_api, "connect", made.vault)
-    other = Planned.of(target().inventory).acme.other.directory
+    other = Inventory.of(target().inventory).acme.other.directory
     monkeypatch.setattr(
         certificates,
         "_is_serving_other_ca",

@@ -16,7 +16,7 @@ from clusterspec.core import paths
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import LocalVantage
-from clusterspec.target.inventory import Planned, load
+from clusterspec.target.inventory import Inventory, load
 from tests.architecture.code import ROOT
 from tests.unit.probes.blinding.outcomes import Blind, Outcome
 
@@ -64,7 +64,7 @@ def _once(observe: Callable[[], Any], until: Callable[[Any], bool], **_how: obje
     return found
 
 
-LAB = Planned.of(load(ROOT / "inventories/lab.toml"))
+LAB = Inventory.of(load(ROOT / "inventories/lab.toml"))
 FIXTURES: Mapping[str, object] = {
     "api": Empty(),
     "at_node": lambda _name: NOTHING,

@@ -12,7 +12,7 @@ from pathlib import Path
 from clusterspec.probes.browser.content import Content
 from clusterspec.probes.browser.login_engine.engine import Engine
 from clusterspec.probes.browser.login_engine.observation import Observation
-from clusterspec.probes.browser.login_engine.request import PATIENCE_SECONDS, LoginRequest
+from clusterspec.probes.browser.login_engine.request import BASE_WAIT_SECONDS, LoginRequest
 from clusterspec.probes.browser.outcomes import Arrived, Refused
 from clusterspec.probes.browser.screens import Control, Screen
 from clusterspec.probes.browser.session import host_and_port_of, strip_query
@@ -115,7 +115,7 @@ class ReplayedDriver:
 
 def run_engine(driver, cleanup, *, has_session=False, is_public=None, signed_out_page=None):
     """Return the outcome, and how the application looks without a session, as `user_login.sign_in` remembers it."""
-    engine = Engine(driver, cleanup, PATIENCE_SECONDS, has_session=has_session)
+    engine = Engine(driver, cleanup, BASE_WAIT_SECONDS, has_session=has_session)
     engine.progress.signed_out_page = signed_out_page
     return engine.run(is_public), engine.progress.signed_out_page or Observation()
 

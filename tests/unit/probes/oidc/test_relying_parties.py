@@ -45,7 +45,7 @@ ADMIN = Access("admin", Secret("administrator", "pw"))
 
 
 @dataclass(frozen=True)
-class Planned:
+class StubRelyingParty:
     client_id: str = "app"
     login_start: str = f"https://{HOST}/login"
     redirect_uri: str = f"https://{HOST}/callback"
@@ -82,15 +82,15 @@ def test_starting_a_login_returns_the_authorization_request(
 ) -> None:
     data = json.dumps({"data": {"auth_url": AUTHORIZE}})
     at = app(lambda asked: Said(data) if asked.method == "POST" else Said("", 302, AUTHORIZE))
-    assert APPLICATIONS[name].api.begin(LoginSession(at, at.roots), Planned()) == parse_authorization_request(
-        AUTHORIZE
-    )
+    assert APPLICATIONS[name].api.begin(
+        LoginSession(at, at.roots), StubRelyingParty()
+    ) == parse_authorization_request(AUTHORIZE)
 
 
 @pytest.mark.parametrize("name", APPLICATIONS)
 def test_a_failed_login_start_returns_the_error_response(app: Callable[[Answer], Sites], name: str) -> None:
     at = app(lambda _asked: Said("<title>Internal Server Error</title>", 500))
-    began = APPLICATIONS[name].api.begin(LoginSession(at, at.roots), Planned())
+    began = APPLICATIONS[name].api.begin(LoginSession(at, at.roots), StubRelyingParty())
     assert not isinstance(began, Start)
     assert str(began).startswith("HTTP 500 from https://app.example.org/login")
 

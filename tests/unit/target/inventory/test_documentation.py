@@ -9,7 +9,7 @@ from clusterspec.target.inventory.checks import access
 INVENTORIES = Path(__file__).parents[4] / "inventories"
 
 
-def patience_used_in(*packages: str) -> set[str]:
+def timeouts_used_in(*packages: str) -> set[str]:
     """The names that are passed as `timeouts=…`, are its default, or are read as `timeouts["…"]`."""
     files = [file for each in packages for file in (INVENTORIES.parent / each).rglob("*.py")]
     named = re.compile(r'\btimeouts(?:(?:: [^=,)]+)? ?= ?|\[)"(\w+)"')
@@ -17,7 +17,7 @@ def patience_used_in(*packages: str) -> set[str]:
 
 
 def test_required_timeout_names_match_the_timeouts_that_steps_use() -> None:
-    assert patience_used_in(
+    assert timeouts_used_in(
         "steps",
         "fixtures",
         *(f"clusterspec/{name}" for name in ("journeys", "runner", "target/resources", "lab/faults")),
@@ -25,6 +25,6 @@ def test_required_timeout_names_match_the_timeouts_that_steps_use() -> None:
 
 
 def test_lab_inventory_defines_every_bootstrap_timeout() -> None:
-    used = patience_used_in("clusterspec/lab/units")
+    used = timeouts_used_in("clusterspec/lab/units")
     assert used
     assert used - set(tomllib.loads((INVENTORIES / "lab.toml").read_text())["timeouts"]) == set()

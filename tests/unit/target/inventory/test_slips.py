@@ -6,7 +6,7 @@ from typing import Any, get_args
 
 import pytest
 
-from clusterspec.target.inventory import Inventory, InventoryErrors, load
+from clusterspec.target.inventory import InventoryErrors, ParsedInventory, load
 from clusterspec.target.inventory.cluster import HEALTH_SETTING_KEYS
 from clusterspec.target.inventory.grammar import (
     KeyPath,
@@ -34,7 +34,7 @@ OF_A_CHECK = {
 }
 
 
-def tables(hint: Any = Inventory, place: KeyPath = ()) -> Iterator[KeyPath]:
+def tables(hint: Any = ParsedInventory, place: KeyPath = ()) -> Iterator[KeyPath]:
     """The place of each table with fixed keys."""
     kind = unwrap_type(hint)
     if is_table(kind):
@@ -115,7 +115,7 @@ def test_check_setting_in_any_other_table_is_reported(tmp_path: Path, key: str) 
     heads = ["", "[[accepted]]", "[check]", "[[cluster.promised_backups]]", "[[cluster]]"]
     heads += (
         f"[[{name}]]" if is_list(each.hint) else f"[{name}]"
-        for name, each in get_table_keys(Inventory).items()
+        for name, each in get_table_keys(ParsedInventory).items()
     )
     for head in {*heads, "[timeouts]"} - {"" if key == "accepted" else "[cluster]", "[schema]"}:
         refused, said = said_by_a_check(tmp_path, f"{head}\n{key} = {OF_A_CHECK[key]}\n")

@@ -22,9 +22,9 @@ from clusterspec.target.inventory import (
     Identity,
     Ingress,
     InternalCa,
-    Inventory,
     Node,
     NodeKind,
+    ParsedInventory,
     Pool,
     PowerCommands,
     Probe,
@@ -175,7 +175,7 @@ parties = st.builds(
 
 
 @st.composite
-def inventories(draw: st.DrawFn) -> Inventory:
+def inventories(draw: st.DrawFn) -> ParsedInventory:
     commands = draw(power)
     provider = draw(st.none() | providers)
     # A client id is each party's own.
@@ -184,7 +184,7 @@ def inventories(draw: st.DrawFn) -> Inventory:
         for name in draw(st.lists(st.sampled_from(products.NAMES), max_size=2, unique=True))
     }
     known = draw(named(st.builds(Service, namespace=labels, host=st.sampled_from([None, "git.example.org"]))))
-    return Inventory(
+    return ParsedInventory(
         schema=1,
         cluster=draw(clusters("kubeconfig")),
         nodes=draw(nodes()),
@@ -207,7 +207,7 @@ def inventories(draw: st.DrawFn) -> Inventory:
         services={**known, "identity": Service("identity", "auth.example.org")},
         credentials={**draw(named(credentials)), "kubeconfig": Credential(file=draw(files))},
         probe=draw(st.none() | st.builds(Probe, namespace=labels, image=words, daemonset=labels)),
-        patience=dict.fromkeys(TIMEOUT_NAMES, draw(timeouts())),
+        timeouts=dict.fromkeys(TIMEOUT_NAMES, draw(timeouts())),
         capabilities=Capabilities(power=commands is not None),
         power=commands,
     )
@@ -215,7 +215,7 @@ def inventories(draw: st.DrawFn) -> Inventory:
 
 @settings(max_examples=60, database=None)
 @given(inventories())
-def test_written_inventory_loads_back_equal(inventory: Inventory) -> None:
+def test_written_inventory_loads_back_equal(inventory: ParsedInventory) -> None:
     with tempfile.TemporaryDirectory() as folder:
         path = Path(folder) / "written.toml"
         path.write_text(write(inventory), encoding="utf-8")
@@ -233,7 +233,7 @@ def test_inventory_written_to_another_folder_loads_back_equal(path: Path, tmp_pa
     assert load(copy) == load(path)
 
 
-def attached(tmp_path: Path, commands: PowerCommands | None = None) -> Inventory:
+def attached(tmp_path: Path, commands: PowerCommands | None = None) -> ParsedInventory:
     kubeconfig = tmp_path / "kubeconfig"
     kubeconfig.touch()
     lab = load(INVENTORIES / "lab.toml")
@@ -252,7 +252,7 @@ def test_attached_lab_inventory_describes_the_lab_as_an_existing_cluster(tmp_pat
     assert existing.credentials["kubeconfig"].file == tmp_path / "kubeconfig"
     assert existing.vantages["vps"].namespace == "cs-1-vps"
     assert existing.capabilities.granted() == frozenset()
-    unchanged = [each.name for each in dataclasses.fields(Inventory)]
+    unchanged = [each.name for each in dataclasses.fields(ParsedInventory)]
     for name in {*unchanged} - {"cluster", "credentials", "vantages", "capabilities"}:
         assert getattr(existing, name) == getattr(lab, name), name
 

@@ -121,7 +121,7 @@ def with_nodes(cluster, inventory, prefix):
 
 def test_rebuild_accepts_the_new_kubeconfig_only_for_the_same_machines(home, staging, production):
     inventory = inventory_of(home / "config")
-    inventory = replace(inventory, patience={"node_ready": replace(inventory.patience["node_ready"], hold=0)})
+    inventory = replace(inventory, timeouts={"node_ready": replace(inventory.timeouts["node_ready"], hold=0)})
     with_nodes(staging, inventory, "10.")
     with_nodes(production, inventory, "11.")
     Journal.new(inventory.cluster.name).write("consent", plan="", server=staging.url)

@@ -52,7 +52,7 @@ def test_idle_pod_is_created_on_demand_and_awaited(monkeypatch: pytest.MonkeyPat
     found = [SimpleNamespace(name=name, ready=well) for name, well in ready.items()]
     monkeypatch.setattr(pods.kubernetes, "pods", lambda *_: found)
     inventory = SimpleNamespace(
-        patience={pods.READY_TIMEOUT_KEY: Timeouts(within=0.0)},
+        timeouts={pods.READY_TIMEOUT_KEY: Timeouts(within=0.0)},
         vantages={"workstation": SimpleNamespace(kind="local")},
     )
     target: Any = SimpleNamespace(inventory=inventory, kubeconfig="kubeconfig")

@@ -5,10 +5,10 @@ from pathlib import Path
 
 from clusterspec.lab.lab import require_section
 from clusterspec.lab.variants.backlog import checkout
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 
 
-def completed(inventory: Strict, workspace: Path) -> Strict:
+def completed(inventory: StrictInventory, workspace: Path) -> StrictInventory:
     """Return the inventory with `storage.list_volumes` set."""
     command = (str(workspace / checkout.FOLDER / "scripts/cluster-volumes"), "list")
     return replace(

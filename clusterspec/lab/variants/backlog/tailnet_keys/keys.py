@@ -8,7 +8,7 @@ from pathlib import Path
 from clusterspec.lab.lab import Lab
 from clusterspec.lab.variants.backlog import checkout
 from clusterspec.target.graph import Layer, Unit
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 
 ROOT = "terraform/tailnet-keys"
 USER = "machines"
@@ -17,7 +17,7 @@ _CLIENT_SCRIPT = "headscale-of-vps"
 _LIST_KEYS_COMMAND = '"$0" preauthkeys list --user "$(cat "$0.user")"'
 
 
-def completed(inventory: Strict, workspace: Path) -> Strict:
+def completed(inventory: StrictInventory, workspace: Path) -> StrictInventory:
     """Return the inventory with the commands that run `tofu plan` for the module and list the pre-auth keys."""
     # Skip the table's header line.
     listing = (

@@ -3,9 +3,9 @@
 from pathlib import Path
 
 from clusterspec.lab.variants.backlog import checkout
-from clusterspec.target.inventory import Strict
+from clusterspec.target.inventory import StrictInventory
 
 
-def completed(inventory: Strict, _workspace: Path) -> Strict:
+def completed(inventory: StrictInventory, _workspace: Path) -> StrictInventory:
     """Return the inventory with `repository.tflint` set."""
     return checkout.with_repository_commands(inventory, tflint=("tflint",))
