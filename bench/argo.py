@@ -29,7 +29,6 @@ _TARGET_AGREEMENT = {"Healthy": 0.99, "Degraded": 0.85}
 _CLOCK_OFFSET = timedelta(hours=1)
 # notAfter, renewalTime, nextScheduleTime, expiration
 _FUTURE_TIME_KEY = re.compile(r"(?i)^next|notAfter|renewal|expir|valid")
-_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 @dataclass(frozen=True, slots=True)
@@ -55,7 +54,7 @@ def cases(folder: Path) -> Iterator[Case]:
 
 
 def _first_document(path: Path) -> JsonObject:
-    documents = yaml.load_all(path.read_text(encoding="utf-8"), _LOADER)
+    documents = yaml.load_all(path.read_text(encoding="utf-8"), yaml.CSafeLoader)
     # The YAML loader parses timestamps, but the API returns them as strings.
     return json.loads(json.dumps(next(filter(None, documents)), default=_as_text))
 

@@ -12,18 +12,23 @@ def build_environment() -> dict[str, str]:
 
 
 def run(
-    folder: Path, *arguments: str, env: Mapping[str, str], timeout: float | None, stdin: bytes = b""
+    folder: Path,
+    *arguments: str,
+    timeout: float | None,
+    env: Mapping[str, str] | None = None,
+    stdin: bytes = b"",
 ) -> subprocess.CompletedProcess[bytes]:
     """Run Git in a folder, with a timeout in seconds. Raises ``OSError`` and ``subprocess.TimeoutExpired``."""
     # Disable fsmonitor, which would run a program named in the checkout's configuration.
     command = ["git", "-c", "core.fsmonitor=false", "-C", str(folder), *arguments]
+    env = build_environment() if env is None else env
     return subprocess.run(command, env=env, input=stdin, capture_output=True, check=False, timeout=timeout)
 
 
-def read(folder: Path, *arguments: str, env: Mapping[str, str], timeout: float | None) -> str:
+def read(folder: Path, *arguments: str, timeout: float | None) -> str:
     """Return Git's output; "" if Git is missing, fails or times out."""
     try:
-        process = run(folder, *arguments, env=env, timeout=timeout)
+        process = run(folder, *arguments, timeout=timeout)
     except OSError, subprocess.TimeoutExpired:
         return ""
     return "" if process.returncode else os.fsdecode(process.stdout)

@@ -16,14 +16,13 @@ if TYPE_CHECKING:
 
 MANAGER = "bootstrap"
 _KINDS = ("ConfigMap", "Secret")
-_LOADER = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
 def parse_config_objects(manifest: str) -> list[JsonObject]:
     """Parse a manifest that has only ConfigMaps and Secrets with explicit namespaces; otherwise return []."""
     objects: list[JsonObject] = []
     try:
-        for document in filter(None, yaml.load_all(manifest, _LOADER)):
+        for document in filter(None, yaml.load_all(manifest, yaml.CSafeLoader)):
             if document.get("kind") not in _KINDS or "namespace" not in get_mapping(document, "metadata"):
                 return []
             objects.append(document)

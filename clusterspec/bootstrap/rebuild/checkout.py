@@ -1,5 +1,6 @@
 """The user's Git checkout. It must match the upstream branch, to which Flux's Terraform provider also pushes."""
 
+import os
 import re
 import subprocess
 from collections.abc import Mapping
@@ -7,6 +8,7 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.check.health.snapshots import free_text
+from clusterspec.core import git
 from clusterspec.core.text import sanitize_text
 from clusterspec.target.inventory.problem import UserError
 
@@ -81,15 +83,8 @@ class Checkout:
 
     def _git(self, *arguments: str) -> str:
         try:
-            process = subprocess.run(
-                ("git", "-c", "core.fsmonitor=false", "-C", str(self.root), *arguments),
-                env={**self.environment, "GIT_TERMINAL_PROMPT": "0"},
-                stdin=subprocess.DEVNULL,
-                capture_output=True,
-                errors="replace",
-                timeout=_TIMEOUT_SECONDS,
-                check=False,
-            )
+            environment = {**self.environment, "GIT_TERMINAL_PROMPT": "0"}
+            process = git.run(self.root, *arguments, env=environment, timeout=_TIMEOUT_SECONDS)
         except (OSError, subprocess.TimeoutExpired) as error:
             raise UserError(
                 f"`git {arguments[0]}` could not complete in {self.root}",
@@ -100,4 +95,4 @@ class Checkout:
                 f"`git {arguments[0]}` failed in {self.root}",
                 "run the Git command in that folder to see the error; the checkout needs an upstream branch",
             )
-        return process.stdout.strip()
+        return os.fsdecode(process.stdout).strip()

@@ -287,7 +287,7 @@ def sum_samples(samples: Iterable[Sample] | None) -> float:
 def parse_yaml_config(text: str) -> JsonObject:
     """Return a configuration that a server prints as YAML. Raises CannotObserve."""
     try:
-        return yaml.load(text, getattr(yaml, "CSafeLoader", yaml.SafeLoader)) or {}  # noqa: S506 - both are safe
+        return yaml.load(text, yaml.CSafeLoader) or {}
     except yaml.YAMLError as error:
         raise CannotObserve(
             "a server's configuration", "this machine", f"it is not YAML ({type(error).__name__})"

@@ -70,7 +70,7 @@ def create_ignored_folder(out: Path) -> None:
 def _exclude_locally(out: Path) -> None:
     """Add the reports to the checkout's ``info/exclude``, which leaves the user's working tree unchanged."""
     query = ("rev-parse", "--show-prefix", "--git-path", "info/exclude")
-    lines = git.read(out, *query, env=git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS).splitlines()
+    lines = git.read(out, *query, timeout=_GIT_TIMEOUT_SECONDS).splitlines()
     if len(lines) != 2:  # noqa: PLR2004 - one for each question
         return
     prefix, file = re.sub(r"[][*?\\]", r"\\\g<0>", lines[0]), out / lines[1]
@@ -109,7 +109,7 @@ def _is_visible_to_git(out: Path) -> bool:
     if is_ignored or not any((folder / ".git").exists() for folder in _list_ancestors(out)):
         return False
     query = ("check-ignore", "-q", f"runs/{store.new_run_id()}/{store.RUN_FILE}")
-    process = git.run(out, *query, env=git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS)
+    process = git.run(out, *query, timeout=_GIT_TIMEOUT_SECONDS)
     return process.returncode == _EXIT_NOT_IGNORED
 
 

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import argparse
-import os
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
 from dataclasses import replace
@@ -472,4 +471,4 @@ def _get_suite_versions(config: pytest.Config) -> dict[str, str]:
 
 def _describe_commit(checkout: Path) -> str:
     """The commit of a checkout; "" for another folder, or without Git."""
-    return git.read(checkout, "describe", "--always", "--dirty", env=os.environ, timeout=None).strip()
+    return git.read(checkout, "describe", "--always", "--dirty", timeout=None).strip()

@@ -6,7 +6,7 @@ import subprocess
 from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path
-from typing import Any, cast
+from typing import cast
 
 import yaml
 
@@ -17,8 +17,6 @@ from clusterspec.verify.changes.model import SHORT_COMMIT_LENGTH
 
 _GIT_TIMEOUT_SECONDS = 20
 _COMMIT_HASH = re.compile(r"[0-9a-f]{40}")
-_LOADER: Any = getattr(yaml, "CBaseLoader", yaml.BaseLoader)
-"""The base loader is safe: it ignores tags and only builds strings, lists and mappings."""
 _LARGEST_MANIFEST_BYTES = 2 * 1024 * 1024
 
 
@@ -138,7 +136,9 @@ def _parse_manifests(content: bytes) -> list[JsonObject] | None:
     if len(content) > _LARGEST_MANIFEST_BYTES:
         return None
     try:
-        documents: list[object] = [*filter(None, yaml.load_all(userfiles.decode_text(content), _LOADER))]
+        documents: list[object] = [
+            *filter(None, yaml.load_all(userfiles.decode_text(content), yaml.CBaseLoader))
+        ]
     except yaml.YAMLError, ValueError, RecursionError:
         return None
     return (

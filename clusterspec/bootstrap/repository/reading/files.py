@@ -171,7 +171,7 @@ def discover(root: Path, known: Iterable[str] = ()) -> CheckoutFiles:
 def _list_git_files(root: Path) -> list[str]:
     """The files that Git does not ignore; none without Git or outside a checkout."""
     command = ("ls-files", "-z", "--cached", "--others", "--exclude-standard")
-    listing = git.read(root, *command, env=git.build_environment(), timeout=_GIT_TIMEOUT_SECONDS)
+    listing = git.read(root, *command, timeout=_GIT_TIMEOUT_SECONDS)
     return listing.split("\0") if listing else []
 
 

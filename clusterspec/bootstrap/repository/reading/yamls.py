@@ -15,11 +15,6 @@ from yaml.composer import ComposerError
 from clusterspec.bootstrap.repository.reading import limits
 from clusterspec.bootstrap.repository.values import Document, FileLocation, Map, Seq, UnreadFile
 
-try:
-    from yaml import CSafeLoader as Loader
-except ImportError:  # PyYAML without libyaml: slower, but with the same results
-    from yaml import SafeLoader as Loader
-
 _TEMPLATE = re.compile(r"\{\{|\{%|<%|#%|#\{")
 """Opening delimiters of Go and Jinja templates, including the custom ones commonly used in YAML."""
 _CRD_MARKER = "\nkind: CustomResourceDefinition\n"
@@ -54,7 +49,7 @@ def parse_documents(file: str, text: str) -> tuple[tuple[Document, ...], tuple[U
 def parse(text: str) -> Iterator[tuple[int, Any]]:
     """Yield the starting line number and value of each non-empty document. Raises ``yaml.YAMLError``."""
     try:
-        loader = Loader(_without_schemas(text))
+        loader = yaml.CSafeLoader(_without_schemas(text))
     except UnicodeEncodeError:
         raise yaml.YAMLError("it has a character that is not valid Unicode") from None
     try:

@@ -67,9 +67,7 @@ def _read_filters(root: Path, names: list[str]) -> dict[str, str]:
 def _run_git(folder: Path, *arguments: str, stdin: bytes = b"") -> list[str]:
     """Return the NUL-separated fields of Git's output."""
     try:
-        process = git.run(
-            folder, *arguments, env=git.build_environment(), timeout=_TIMEOUT_SECONDS, stdin=stdin
-        )
+        process = git.run(folder, *arguments, timeout=_TIMEOUT_SECONDS, stdin=stdin)
     except (OSError, subprocess.TimeoutExpired) as error:
         cause = str(error)
     else:

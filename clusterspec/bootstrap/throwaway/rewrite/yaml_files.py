@@ -13,8 +13,6 @@ import yaml
 
 from clusterspec.bootstrap.repository.reading import yamls
 
-_LOADER: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
-_DUMPER: Any = getattr(yaml, "CSafeDumper", yaml.SafeDumper)
 _TAG = "tag:yaml.org,2002:"
 _RESOLVER: Any = yaml.resolver.Resolver()
 _NULLS = frozenset({"", "~", "null", "Null", "NULL"})
@@ -32,7 +30,7 @@ class Plain(str):
 def parse(text: str) -> list[Any]:
     """Return the documents that are not empty, with aliases and merge keys expanded. Raises ``yaml.YAMLError``."""
     # PyYAML's composer rejects a repeated anchor, which Kustomize accepts.
-    events: Iterator[Any] = yaml.parse(text, _LOADER)
+    events: Iterator[Any] = yaml.parse(text, yaml.CSafeLoader)
     anchors: dict[str, Any] = {}
     documents = (
         _build_value(event, events, anchors) for event in events if isinstance(event, yaml.NodeEvent)
@@ -48,7 +46,7 @@ def parse_if_valid(text: str) -> list[Any]:
 def format_documents(documents: Iterable[Any]) -> str:
     """Return the documents as YAML text."""
     nodes = [_build_node(document) for document in documents]
-    return str(yaml.serialize_all(nodes, Dumper=_DUMPER, allow_unicode=True, width=_UNLIMITED_WIDTH))
+    return str(yaml.serialize_all(nodes, Dumper=yaml.CSafeDumper, allow_unicode=True, width=_UNLIMITED_WIDTH))
 
 
 def format_file(name: str, documents: list[Any]) -> str:

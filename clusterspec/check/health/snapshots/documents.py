@@ -45,10 +45,9 @@ _TOP_LEVEL = re.compile(r"(?m)^(?:---(?=\s|\Z)|([a-z]\w*):(?=\s))")  # `---`, or
 _FOREIGN_LINE = re.compile(r"(?m)^(?![\s#]|-(?:\s|\Z)|[a-z]\w*:(?:\s|\Z)).+")
 _YAML_ITEMS = re.compile(r"(?m)(?:^items:[ \t]*\n|\A)(?:[ \t]*(?:#.*)?\n)*(?=( *)- )")
 _ALIAS = re.compile(r"[:\[,-] *\*\w")
-_SafeLoader: Any = getattr(yaml, "CSafeLoader", yaml.SafeLoader)
 
 
-class _Loader(_SafeLoader):
+class _Loader(yaml.CSafeLoader):
     """A YAML loader that keeps timestamps and "=" as strings, as JSON does."""
 
 
