@@ -186,8 +186,6 @@ class _Reader:
                     name, self._stop_at_unreadable_member(name, streams.iter_zip(archive)), depth
                 )
         except zipfile.BadZipFile:
-            file.seek(0)
-            self._add_members(name, streams.iter_truncated_zip(Stream(file)), depth)
             self._omissions.record_damage(name, "ends early, or is damaged")
 
     def _stop_at_unreadable_member(

@@ -1,29 +1,25 @@
-"""Reads compressed streams and archives, recovering as much as possible from truncated files."""
+"""Reads compressed streams and archives, recovering what a truncated stream or tar archive has."""
 
 import bz2
 import gzip
 import io
 import lzma
 import re
-import struct
 import tarfile
 import zipfile
 import zlib
 from collections.abc import Callable, Iterator
+from compression import zstd
 from typing import Any, cast
 
 CHUNK_BYTES = 2**20
-_READ_ERRORS = (EOFError, OSError, zlib.error, lzma.LZMAError, zipfile.BadZipFile)
+_READ_ERRORS = (EOFError, OSError, zlib.error, lzma.LZMAError, zstd.ZstdError, zipfile.BadZipFile)
 _COMPRESSIONS: dict[bytes, Callable[[Any], Any]] = {
     rb"\x1f\x8b\x08": gzip.open,
     rb"BZh[1-9]1AY&SY": bz2.open,
     rb"\xfd7zXZ\0": lzma.open,
+    rb"\x28\xb5\x2f\xfd": zstd.open,
 }
-_ZIP_ENTRY = b"PK\3\4"
-_ZIP_HEADER = struct.Struct("<6xHH8xI4xHH")
-"""A zip entry header: flags, compression, compressed size, name length and extra field length."""
-_ZIP_ENCRYPTED, _ZIP_SIZE_FOLLOWS = 0x1, 0x8
-_ZIP_DESCRIPTOR_BYTES = 24
 
 
 class Stream:
@@ -96,7 +92,7 @@ def is_tar(head: bytes) -> bool:
 
 def is_zip(head: bytes) -> bool:
     """Whether a file begins with the signature of a zip archive, which may be empty."""
-    return head.startswith((_ZIP_ENTRY, b"PK\5\6"))
+    return head.startswith((b"PK\3\4", b"PK\5\6"))
 
 
 class _Member:
@@ -133,37 +129,3 @@ def iter_zip(archive: zipfile.ZipFile) -> Iterator[tuple[str, Stream]]:
         if not entry.is_dir():
             with archive.open(entry) as file:
                 yield entry.filename, Stream(file, entry.file_size)
-
-
-class _Deflated:
-    """Reads a deflated zip entry, whose data marks its own end."""
-
-    def __init__(self, archive: Stream) -> None:
-        self._archive, self._decompressor = archive, zlib.decompressobj(-zlib.MAX_WBITS)
-
-    def read1(self, count: int) -> bytes:
-        decompressor, content = self._decompressor, b""
-        while not content and not decompressor.eof:
-            packed = self._archive.peek(io.DEFAULT_BUFFER_SIZE)
-            content = decompressor.decompress(packed, count)
-            if not (packed or content or decompressor.eof):
-                raise EOFError
-            rest = decompressor.unused_data if decompressor.eof else decompressor.unconsumed_tail
-            self._archive.read(len(packed) - len(rest))
-        return content
-
-
-def iter_truncated_zip(stream: Stream) -> Iterator[tuple[str, Stream]]:
-    """Yield the files of a truncated zip from their local headers. zipfile needs the central directory."""
-    while len(header := stream.read(_ZIP_HEADER.size)) == _ZIP_HEADER.size and header.startswith(_ZIP_ENTRY):
-        flags, compression, size, name_length, extra_length = _ZIP_HEADER.unpack(header)
-        name = stream.read(name_length + extra_length)[:name_length].decode(errors="replace")
-        if flags & _ZIP_ENCRYPTED or compression not in {zipfile.ZIP_STORED, zipfile.ZIP_DEFLATED}:
-            return
-        file = Stream(_Deflated(stream) if compression else _Member(stream, size))
-        if not name.endswith("/"):
-            yield name, file
-        while file.read(CHUNK_BYTES):
-            pass
-        if flags & _ZIP_SIZE_FOLLOWS:
-            stream.read(max(stream.peek(_ZIP_DESCRIPTOR_BYTES + len(_ZIP_ENTRY)).find(_ZIP_ENTRY), 0))
