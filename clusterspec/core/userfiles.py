@@ -1,6 +1,6 @@
 """Reads user-written text and TOML files in any common encoding, with limits on size and nesting."""
 
-import codecs
+import json
 import re
 import tomllib
 from pathlib import Path
@@ -10,13 +10,6 @@ _MIB = 2**20
 MAX_FILE_BYTES = _MIB
 MAX_NESTING_DEPTH = 32
 """The maximum nesting depth of tables and lists, and the maximum number of parts in a dotted key."""
-# UTF-32 comes first, because its little-endian mark begins with that of UTF-16.
-_BYTE_ORDER_MARKS = (
-    (codecs.BOM_UTF32_LE, "utf-32"),
-    (codecs.BOM_UTF32_BE, "utf-32"),
-    (codecs.BOM_UTF16_LE, "utf-16"),
-    (codecs.BOM_UTF16_BE, "utf-16"),
-)
 _STRING = r'"(?:[^"\\\n]|\\.)*+"?|' + r"'[^'\n]*+'?"
 _COMMENTS_AND_STRINGS = re.compile(
     rf'''#[^\n]*+|"""(?:[^"\\]|\\[\s\S]|"(?!""))*+"*+|\'\'\'(?:[^']|'(?!\'\'))*+'*+|{_STRING}'''
@@ -52,27 +45,13 @@ def read_text(path: Path, *, limit: int = MAX_FILE_BYTES) -> str:
 
 def decode_text(content: bytes) -> str:
     """Return UTF-8, UTF-16 or UTF-32 as text without a byte order mark, and with line feeds. Raises Unreadable."""
-    encoding = _detect_encoding(content)
+    encoding = json.detect_encoding(content)
     try:
         decoded_text = content.decode(encoding)
     except UnicodeDecodeError as error:
         line = content[: error.start].decode(encoding, "replace").count("\n") + 1
         raise Unreadable(f"text that is not {encoding[:6].rstrip('-').upper()} (at line {line})") from None
     return decoded_text.removeprefix("\ufeff").replace("\r\n", "\n").replace("\r", "\n")
-
-
-def _detect_encoding(content: bytes) -> str:
-    for mark, encoding in _BYTE_ORDER_MARKS:
-        if content.startswith(mark):
-            return encoding
-    # Without a BOM, detect UTF-16 from the zero byte of the first character, which is ASCII in these files.
-    match tuple(map(bool, content[:2])):
-        case (True, False):
-            return "utf-16-le"
-        case (False, True):
-            return "utf-16-be"
-        case _:
-            return "utf-8"
 
 
 def read_toml(path: Path, *, limit: int = MAX_FILE_BYTES) -> dict[str, Any]:

@@ -3,6 +3,8 @@
 The user's values always take precedence over the discovered ones.
 """
 
+import codecs
+import json
 import re
 import tomllib
 from collections.abc import Callable, Iterable, Iterator
@@ -11,13 +13,11 @@ from pathlib import Path
 from typing import Any
 
 from clusterspec.cli.discovery.toml_edits import KeyPath, add_key, add_table, parse_statements, value_at
-from clusterspec.core import userfiles
 from clusterspec.core.state import atomic
 from clusterspec.target.inventory import InventoryErrors, ParsedInventory
 from clusterspec.target.inventory.load import validate_document
 from clusterspec.target.inventory.nightly import UNNAMED
 
-_ENCODINGS = ("utf-8", "utf-16-le", "utf-16-be", "utf-32-le", "utf-32-be")
 _BOM = "\ufeff"
 _SUPERSEDED_BY: dict[KeyPath, KeyPath] = {
     ("cluster", "conventions"): ("node", "services"),
@@ -109,12 +109,9 @@ def _apply_if_valid(text: str, additions: Iterable[_Addition], file: Path) -> st
 def rewrite_file(file: Path, text: str) -> None:
     """Replace a file atomically. Keep its encoding, line endings, mode and owner, and any symlink to it."""
     content = file.read_bytes()
-    previous = userfiles.decode_text(content)
-    encoding = next(
-        name
-        for name in _ENCODINGS
-        if re.sub(r"\r\n?", "\n", content.decode(name, "replace")).lstrip(_BOM) == previous.lstrip(_BOM)
-    )
+    encoding = json.detect_encoding(content).removesuffix("-sig")
+    if encoding in {"utf-16", "utf-32"}:  # these codecs would write the byte order of this machine
+        encoding += "-le" if content.startswith(codecs.BOM_LE) else "-be"
     raw = content.decode(encoding)
     newline = match[0] if (match := re.search(r"\r\n?|\n", raw)) else "\n"
     byte_order_mark = _BOM if raw.startswith(_BOM) else ""

@@ -38,11 +38,6 @@ _SNIFFED_BYTES = 4096
 _BROWSER_CODECS = {"ascii": "cp1252", "iso8859-1": "cp1252", "gb2312": "gb18030", "shift_jis": "cp932"}
 """Browsers decode these encodings as their supersets."""
 _NOT_CHARSETS = frozenset({"idna", "punycode", "undefined", "unicode-escape", "raw-unicode-escape"})
-_LEGACY_CODECS = (
-    *(f"cp{number}" for number in (*range(1250, 1259), 866, 874, 932, 949)),
-    *("iso8859-2", "iso8859-5", "iso8859-7", "iso8859-15", "koi8-u", "euc_jp", "gb18030", "big5"),
-)
-"""The encodings that browsers detect in a document that declares none."""
 _COMPRESSED_FORMATS = {
     b"\x1f\x8b": "gzip",
     b"PK\x03\x04": "ZIP",
@@ -84,14 +79,6 @@ def _is_json(response: Response) -> bool:
     )
 
 
-def _is_utf8(body: bytes) -> bool:
-    try:
-        codecs.utf_8_decode(body)  # Accepts a last character that was truncated.
-    except UnicodeDecodeError:
-        return False
-    return True
-
-
 def decode_body(response: Response) -> str:
     """Return the body, or the part that was read, in the encoding that a browser would choose."""
     body = read_available(response)
@@ -100,23 +87,24 @@ def decode_body(response: Response) -> str:
 
 
 def list_decodings(response: Response, wanted: str) -> Iterator[str]:
-    """Yield the body, or the part that was read, in each encoding in which it could contain `wanted`."""
+    """Yield the body, or the part that was read, in its declared encodings and as Unicode.
+
+    Then raise CannotObserve if it is valid in none of them, and so could contain `wanted` in another one.
+    """
     body = read_available(response)
     declared = [_BROWSER_CODECS.get(codec, codec) for codec in _list_declared_codecs(response)]
-    candidates = [*declared, json.detect_encoding(body), "utf-8"]
-    if not _is_utf8(body):
-        words = re.findall(r"[^\W\x00-\x7f]+", compose(wanted))
-        candidates.append("cp1252")
-        for codec in _LEGACY_CODECS if words else ():
-            with suppress(UnicodeEncodeError):
-                if all(word.encode(codec) in body for word in words):
-                    candidates.append(codec)
-    seen: set[int] = set()
-    for codec in dict.fromkeys(candidates):
-        text = body.decode(codec, "replace")
-        if hash(text) not in seen:
-            seen.add(hash(text))
-            yield text
+    candidates = dict.fromkeys((*declared, json.detect_encoding(body), "utf-8"))
+    yield from (body.decode(codec, "replace") for codec in candidates)
+    if not wanted.isascii() and not any(_is_valid(body, codec) for codec in candidates):
+        raise LimitExceeded(because="its body is neither UTF-8 nor in an encoding that it declares")
+
+
+def _is_valid(body: bytes, codec: str) -> bool:
+    try:
+        codecs.getincrementaldecoder(codec)().decode(body)  # Accepts a last character that was truncated.
+    except UnicodeError:
+        return False
+    return True
 
 
 def require_complete(response: Response) -> None:
