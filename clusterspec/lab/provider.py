@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import contextlib
-import fcntl
 import hashlib
 import json
 import os
@@ -16,6 +15,7 @@ from typing import TYPE_CHECKING
 
 from clusterspec.core import paths
 from clusterspec.core.state import atomic
+from clusterspec.core.state.locks import lock_exclusively
 from clusterspec.lab import (
     fixed_settings,
     host_settings,
@@ -420,15 +420,11 @@ class LabProvider:
     @contextlib.contextmanager
     def _lock_lab(self) -> Generator[None]:
         wait_for_unit_threads()
-        self.persistent.mkdir(parents=True, exist_ok=True, mode=0o700)
-        with (self.persistent / "lock").open("w") as lock:
-            try:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                raise Refusal(
-                    f"another process is building or destroying the lab {self.name}",
-                    f"wait for that process to exit, or build another lab: {NAME_VARIABLE}=NAME",
-                ) from None
+        busy = Refusal(
+            f"another process is building or destroying the lab {self.name}",
+            f"wait for that process to exit, or build another lab: {NAME_VARIABLE}=NAME",
+        )
+        with lock_exclusively(self.persistent / "lock", busy=busy):
             yield
 
 

@@ -5,10 +5,10 @@ Therefore only entries that the cache demonstrably created are removed.
 """
 
 import contextlib
-import fcntl
 import re
 from pathlib import Path
 
+from clusterspec.core.state.locks import lock_exclusively
 from clusterspec.lab import sweep
 from clusterspec.lab.lab import LABS_DIR
 from clusterspec.target.inventory.problem import Refusal
@@ -101,13 +101,11 @@ def purge() -> None:
         *(lock for entry in cache_entries for lock in entry.glob(f"{_LOCKS_FOLDER}/*")),
     ]
     for file in locks:
-        with file.open() as lock:
-            try:
-                fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
-            except BlockingIOError:
-                raise Refusal(
-                    f"another process is building, and holds the lock {file}", "wait for that process to exit"
-                ) from None
+        busy = Refusal(
+            f"another process is building, and holds the lock {file}", "wait for that process to exit"
+        )
+        with lock_exclusively(file, busy=busy):
+            pass
     for lab in sweep.list_labs():
         sweep.remove_lab(lab)
     # Remove the stores last. They identify the cache, so an interrupted purge can be repeated.
