@@ -126,3 +126,8 @@ def walk_strings(
 def format_json_excerpt(document: object) -> str:
     """Return the start of a parsed response body for an error message."""
     return "no JSON body" if document is None else json.dumps(document, ensure_ascii=False)[:200]
+
+
+def get_string(holder: JsonObject, *keys: str) -> str:
+    """Return the value at this key path as a string; "" if it is missing."""
+    return str(mapping_or_empty(holder, *keys[:-1]).get(keys[-1]) or "")

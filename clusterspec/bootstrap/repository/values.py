@@ -4,11 +4,8 @@ Lines count from 1; files are POSIX paths relative to the repository's root.
 """
 
 import re
-from collections.abc import Iterator
 from dataclasses import dataclass, field
 from typing import Any
-
-from clusterspec.core.jsonobjects import filter_mappings
 
 
 @dataclass(frozen=True, slots=True, order=True)
@@ -122,11 +119,6 @@ def find_line(value: Any, *path: str | int) -> int:
         lines: Any = value.lines
         number, value = lines.get(step, number) if isinstance(value, Map) else lines[step], inner
     return number
-
-
-def iter_mappings(value: Any) -> Iterator[dict[str, Any]]:
-    """Yield the items of a list that are mappings. Yield nothing for any other type."""
-    return iter(filter_mappings(value))
 
 
 @dataclass(frozen=True, slots=True)

@@ -11,7 +11,7 @@ from typing import Literal
 
 from clusterspec.core.durations import extract_timedelta
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.core.jsonobjects import JsonObject, filter_mappings, get_string, mapping_or_empty
 from clusterspec.core.kube.conditions import get_condition, is_observed, list_conditions
 from clusterspec.core.kube.gitops import BRANCH_REF_PREFIX, AppliedObject, SyncStage
 from clusterspec.core.kube.status import is_condition_true, parse_timestamp
@@ -419,8 +419,3 @@ def last_change_time(item: JsonObject) -> str:
     if not history:
         return ""
     return get_string(history[0], "firstReconciled") or get_string(history[0], "lastDeployed")
-
-
-def get_string(holder: JsonObject, *keys: str) -> str:
-    """Return the value at this key path as a string; "" if it is missing."""
-    return str(mapping_or_empty(holder, *keys[:-1]).get(keys[-1]) or "")

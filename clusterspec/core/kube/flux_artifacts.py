@@ -10,7 +10,7 @@ from collections.abc import Iterator, Mapping
 from typing import NamedTuple
 
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.core.jsonobjects import JsonObject, filter_mappings, get_string, mapping_or_empty
 from clusterspec.core.kube import flux
 from clusterspec.core.kube.gitops import commit_of
 
@@ -43,8 +43,8 @@ class Derived(flux.Source):
         includes: list[Include] = []
         for entry in filter_mappings(mapping_or_empty(self.item, "spec").get("include")):
             source = self.resolve_reference(mapping_or_empty(entry, "repository"), "GitRepository")
-            to = flux.get_string(entry, "toPath") or flux.get_string(entry, "repository", "name")
-            includes.append(Include(source, flux.get_string(entry, "fromPath"), to))
+            to = get_string(entry, "toPath") or get_string(entry, "repository", "name")
+            includes.append(Include(source, get_string(entry, "fromPath"), to))
         return includes
 
     @property
@@ -52,8 +52,8 @@ class Derived(flux.Source):
         """The upstream revisions that a GitRepository included or that a HelmChart last observed."""
         included = filter_mappings(mapping_or_empty(self.item, "status").get("includedArtifacts"))
         return {
-            flux.get_string(self.item, "status", "observedSourceArtifactRevision"),
-            *(flux.get_string(artifact, "revision") for artifact in included),
+            get_string(self.item, "status", "observedSourceArtifactRevision"),
+            *(get_string(artifact, "revision") for artifact in included),
         } - {""}
 
     @property
@@ -61,7 +61,7 @@ class Derived(flux.Source):
         """The path of a HelmChart's chart in its source, followed by the paths of its values files."""
         values: list[object] = mapping_or_empty(self.item, "spec").get("valuesFiles") or []
         return tuple(
-            posixpath.normpath(str(path)) for path in (flux.get_string(self.item, "spec", "chart"), *values)
+            posixpath.normpath(str(path)) for path in (get_string(self.item, "spec", "chart"), *values)
         )
 
     @property
@@ -69,7 +69,7 @@ class Derived(flux.Source):
         """Whether this is a HelmChart that is rebuilt only when the chart version changes."""
         return (
             self.item.get("kind") == "HelmChart"
-            and flux.get_string(self.item, "spec", "reconcileStrategy") != "Revision"
+            and get_string(self.item, "spec", "reconcileStrategy") != "Revision"
         )
 
 

@@ -14,8 +14,8 @@ from clusterspec.check.health.snapshots import live
 from clusterspec.check.health.snapshots.secret_detail import SecretDetail
 from clusterspec.core import text
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
-from clusterspec.core.kube import flux, routes
+from clusterspec.core.jsonobjects import JsonObject, filter_mappings, get_string, mapping_or_empty
+from clusterspec.core.kube import routes
 from clusterspec.core.kube.objects import ref_of
 from clusterspec.core.kube.rollouts import RolloutStatus
 from clusterspec.probes.cluster.kubeapi import Api
@@ -165,10 +165,10 @@ def _is_declared(item: JsonObject) -> bool:
 
 def _read_values_digest(release: JsonObject) -> str:
     released = (
-        flux.get_string(entry, "configDigest")
+        get_string(entry, "configDigest")
         for entry in filter_mappings(mapping_or_empty(release, "status").get("history"))
     )
-    return flux.get_string(release, "status", "lastAttemptedConfigDigest") or next(released, "")
+    return get_string(release, "status", "lastAttemptedConfigDigest") or next(released, "")
 
 
 def _list_hosts(ref: Ref, item: JsonObject) -> list[str]:

@@ -11,6 +11,7 @@ from datetime import timedelta
 from clusterspec.check.health.snapshot import Snapshot
 from clusterspec.core import text
 from clusterspec.core.findings.ref import Ref
+from clusterspec.core.jsonobjects import get_string
 from clusterspec.core.kube import flux
 from clusterspec.core.kube.gitops import commit_of
 from clusterspec.verify.gitops import flux_omissions, flux_releases
@@ -181,7 +182,7 @@ def _has_substituted(inputs: ChangedInputs, ref: Ref, config: EditedConfig, *, i
         or config.applier in _find_predecessors(snapshot, kustomization)
     ):
         return True
-    created = flux.get_string(kustomization.item, "metadata", "creationTimestamp")
+    created = get_string(kustomization.item, "metadata", "creationTimestamp")
     if is_after_write(created, is_caused_by_write=flux.get_flux_owner(kustomization.item) == config.applier):
         return True
     # It has changed its objects although none of its files changed.

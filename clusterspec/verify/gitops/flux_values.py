@@ -16,7 +16,7 @@ from clusterspec.check.health.references.index import ReferenceIndex
 from clusterspec.check.health.snapshot import Snapshot
 from clusterspec.core import text
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import JsonObject
+from clusterspec.core.jsonobjects import JsonObject, get_string
 from clusterspec.core.kube import flux
 from clusterspec.verify.changes import fields
 from clusterspec.verify.gitops.change import NO_FILES, FileSet
@@ -135,6 +135,6 @@ def _may_change_values(inputs: ChangedInputs, producer: EditedConfig, key: str) 
 
 def _has_synced(producer: JsonObject) -> bool:
     """Whether a producer reports its current generation. External Secrets writes "GENERATION-HASH"."""
-    synced = flux.get_string(producer, "status", "syncedResourceVersion").partition("-")[0]
-    generation = synced or flux.get_string(producer, "status", "observedGeneration")
-    return bool(generation) and generation == flux.get_string(producer, "metadata", "generation")
+    synced = get_string(producer, "status", "syncedResourceVersion").partition("-")[0]
+    generation = synced or get_string(producer, "status", "observedGeneration")
+    return bool(generation) and generation == get_string(producer, "metadata", "generation")

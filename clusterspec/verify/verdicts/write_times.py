@@ -4,7 +4,7 @@ from datetime import datetime
 
 from clusterspec.core import text
 from clusterspec.core.durations import extract_timedelta
-from clusterspec.core.jsonobjects import filter_mappings, mapping_or_empty
+from clusterspec.core.jsonobjects import filter_mappings, get_string, mapping_or_empty
 from clusterspec.core.kube import flux
 from clusterspec.verify.changes import fields
 from clusterspec.verify.gitops.flux_inputs import ChangedInputs, EditedConfig
@@ -31,7 +31,7 @@ def _estimate_write(inputs: ChangedInputs, config: EditedConfig) -> tuple[dateti
     if not history or history[0].revision != kustomization.attempted:
         return fetched, kustomization.reconciled  # no entry for this revision
     entry = filter_mappings(mapping_or_empty(kustomization.item, "status").get("history"))[0]
-    end_time = text.parse_utc_time(flux.get_string(entry, "firstReconciled"))
+    end_time = text.parse_utc_time(get_string(entry, "firstReconciled"))
     previous_time = history[1].last if history[1:] else None
     baseline_time = text.parse_utc_time(inputs.change.before.taken) if inputs.change.before else None
     if end_time and end_time == history[0].last:  # reconciled only once, so the duration applies

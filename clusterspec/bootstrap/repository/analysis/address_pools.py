@@ -7,8 +7,8 @@ from ipaddress import IPv4Address
 from clusterspec.bootstrap.repository.analysis import words
 from clusterspec.bootstrap.repository.reading.flux import Cluster
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, iter_mappings
-from clusterspec.core.jsonobjects import list_or_empty
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject
+from clusterspec.core.jsonobjects import filter_mappings, list_or_empty
 
 
 @dataclass(frozen=True, slots=True)
@@ -59,7 +59,7 @@ def list_ranges(pool: RenderedObject) -> Iterator[AddressRange]:
             )
         return
     for key in ("blocks", "cidrs"):
-        for number, block in enumerate(iter_mappings(pool.get("spec", key, default=[]))):
+        for number, block in enumerate(filter_mappings(pool.get("spec", key, default=[]))):
             first, last = block.get("start"), block.get("stop")
             text = f"{first}-{last or first}" if first else str(block.get("cidr"))
             yield AddressRange(pool, text, pool.at("spec", key, number), words.parse_address_range(text))

@@ -6,7 +6,8 @@ from dataclasses import dataclass
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.reading.paths import NOT_APPLIED_PATH, folder_of
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 
 @dataclass(frozen=True, slots=True)
@@ -107,5 +108,5 @@ def _get_external_secret_keys(obj: RenderedObject) -> frozenset[str] | None:
     if not keys or template.get("mergePolicy") == "Merge":
         if obj.get("spec", "dataFrom"):
             return None
-        keys |= {str(entry.get("secretKey")) for entry in iter_mappings(obj.get("spec", "data"))}
+        keys |= {str(entry.get("secretKey")) for entry in filter_mappings(obj.get("spec", "data"))}
     return None if any("{{" in key or "${" in key for key in keys) else frozenset(keys) or None

@@ -6,8 +6,8 @@ from dataclasses import dataclass
 from clusterspec.bootstrap.repository.analysis.words import is_off
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get, iter_mappings
-from clusterspec.core.jsonobjects import list_or_empty, mapping_or_empty, walk_values
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings, list_or_empty, mapping_or_empty, walk_values
 
 _VOLUME_KEYS = frozenset({"accessMode", "accessModes", "storageClass", "storageClassName"})
 
@@ -49,7 +49,9 @@ def _list_object_pvcs(obj: RenderedObject) -> Iterator[Pvc]:
     if obj.kind == "PersistentVolumeClaim":
         yield _parse_pvc(obj, (), str(obj), obj.name)
     if obj.kind == "StatefulSet":
-        for number, template in enumerate(iter_mappings(obj.get("spec", "volumeClaimTemplates", default=[]))):
+        for number, template in enumerate(
+            filter_mappings(obj.get("spec", "volumeClaimTemplates", default=[]))
+        ):
             name = str(get(template, "metadata", "name", default=number))
             yield _parse_pvc(obj, ("spec", "volumeClaimTemplates", number), str(obj), name)
 

@@ -10,8 +10,8 @@ from collections.abc import Iterable, Iterator
 from clusterspec.bootstrap.repository.reading.hcl import Block
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import get, iter_mappings
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.bootstrap.repository.values import get
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 
 API_GROUPS: dict[str, tuple[str, ...]] = {
     "actions-runner-controller": ("actions.summerwind.dev",),
@@ -131,7 +131,7 @@ def list_storage_classes(release: HelmRelease) -> Iterator[str]:
     """Yield the StorageClasses that the values of a release define."""
     for path, value in walk_values(release.values):
         if path and str(path[-1]).lower() in STORAGE_CLASS_KEYS:
-            yield from (str(entry["name"]) for entry in iter_mappings(value) if "name" in entry)
+            yield from (str(entry["name"]) for entry in filter_mappings(value) if "name" in entry)
             if name := get(value, "name"):
                 yield str(name)
 
@@ -164,7 +164,7 @@ def list_preinstalled_charts(repo: Repository) -> Iterator[str]:
             if path and path[-1] in {"chart", "chart_ref"} and isinstance(value, str):
                 yield base_name(value)
         # A release is usually named after its chart, whose URL may be templated elsewhere.
-        yield from (str(release.get("name")) for release in iter_mappings(get(document.body, "releases")))
+        yield from (str(release.get("name")) for release in filter_mappings(get(document.body, "releases")))
     yield from (chart for _, chart in list_terraform_releases(repo.blocks))
 
 

@@ -20,9 +20,9 @@ from clusterspec.bootstrap.repository.analysis.reference_gaps import RenderedClu
 from clusterspec.bootstrap.repository.reading.clusters import SOPS_PREFIX
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 
 CHART, OPERATOR, UNREAD, BY_HAND = (
     "an external chart",
@@ -190,13 +190,13 @@ class CreatorFinder:
             role = roles.get(Ref(kind, binding.namespace if kind == "Role" else "", name))
             resources = {
                 str(resource)
-                for rule in iter_mappings(role and role.get("rules"))
+                for rule in filter_mappings(role and role.get("rules"))
                 if any(verb in ("create", "*") for verb in get(rule, "verbs", default=[]))
                 for resource in get(rule, "resources", default=[])
             }
             if "*" in resources or (role is None and name in ("admin", "cluster-admin", "edit")):
                 resources = {f"{kind.lower()}s" for kind in _COMMON_KINDS}
-            for subject in iter_mappings(binding.get("subjects")):
+            for subject in filter_mappings(binding.get("subjects")):
                 namespace = binding.namespace or str(subject.get("namespace"))
                 for resource in resources if subject.get("kind") == "ServiceAccount" else ():
                     accounts[namespace, resource].append(f"a pod of the ServiceAccount {subject.get('name')}")
@@ -246,7 +246,7 @@ def _creates_pvc(obj: RenderedObject, target: Ref) -> bool:
     """Whether the target is a PVC that a StatefulSet creates for one of its pods."""
     if (target.kind, target.namespace) != ("PersistentVolumeClaim", obj.namespace):
         return False
-    templates = iter_mappings(obj.get("spec", "volumeClaimTemplates"))
+    templates = filter_mappings(obj.get("spec", "volumeClaimTemplates"))
     prefixes = (f"{get(template, 'metadata', 'name')}-{obj.name}" for template in templates)
     return target.name.rpartition("-")[0] in prefixes
 

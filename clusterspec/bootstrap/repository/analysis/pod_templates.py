@@ -3,7 +3,8 @@
 from collections.abc import Iterator
 from typing import Any
 
-from clusterspec.bootstrap.repository.values import RenderedObject, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject
+from clusterspec.core.jsonobjects import filter_mappings
 
 Path = tuple[str | int, ...]
 
@@ -30,5 +31,5 @@ def list_containers(workload: RenderedObject) -> Iterator[tuple[Path, dict[str, 
         return
     for kind in ("initContainers", "containers"):
         path = (*template_path, "spec", kind)
-        for number, container in enumerate(iter_mappings(workload.get(*path, default=[]))):
+        for number, container in enumerate(filter_mappings(workload.get(*path, default=[]))):
             yield (*path, number), container

@@ -7,13 +7,8 @@ from typing import Any
 from clusterspec.bootstrap.repository.analysis import known_charts, pod_templates
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import (
-    FileLocation,
-    RenderedObject,
-    find_line,
-    get,
-    iter_mappings,
-)
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, find_line, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,6 +73,6 @@ def why_not_applicable(repo: Repository) -> str:
 def find_dns_services(repo: Repository, server: Server) -> Iterator[RenderedObject]:
     """Yield the Services in a server's namespace that expose port 53."""
     for service in repo.kinds("Service"):
-        ports = [port.get("port") for port in iter_mappings(service.get("spec", "ports", default=[]))]
+        ports = [port.get("port") for port in filter_mappings(service.get("spec", "ports", default=[]))]
         if service.namespace == server.namespace and 53 in ports:  # noqa: PLR2004 - DNS
             yield service

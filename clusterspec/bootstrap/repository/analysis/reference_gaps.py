@@ -15,7 +15,7 @@ from clusterspec.bootstrap.repository.reading import argo
 from clusterspec.bootstrap.repository.reading.clusters import SOPS_PREFIX
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.reading.kustomizations import to_builtin_types
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get
 from clusterspec.check.health.references import missing, policy_targets
 from clusterspec.check.health.references.index import ReferenceIndex
 from clusterspec.check.health.references.missing import KEY_NOT_FOUND, SERVICE_PORT_NOT_FOUND
@@ -23,7 +23,7 @@ from clusterspec.check.health.references.model import Reference
 from clusterspec.check.health.snapshot import Snapshot
 from clusterspec.core.findings.ref import Ref
 from clusterspec.core.findings.rules import NOT_FOUND
-from clusterspec.core.jsonobjects import get_list, walk_values
+from clusterspec.core.jsonobjects import filter_mappings, get_list, walk_values
 from clusterspec.core.kube.objects import qualify_kind
 
 OBJECT, KEY, PORT, LISTENER = "object", "key", "port", "listener"
@@ -177,10 +177,10 @@ class RenderedCluster:
         namespace = Ref("Namespace", "", obj.namespace)
         if obj.namespace and SOPS_PREFIX not in obj.namespace and namespace not in self.snapshot.objects:
             yield UnresolvedReference(obj, Reference(namespace, "its namespace"), OBJECT)
-        for parent in iter_mappings(obj.get("spec", "parentRefs")) if obj.group == _GATEWAY_API else ():
+        for parent in filter_mappings(obj.get("spec", "parentRefs")) if obj.group == _GATEWAY_API else ():
             kind, gateway_namespace = parent.get("kind", "Gateway"), parent.get("namespace") or obj.namespace
             gateway = Ref(str(kind), str(gateway_namespace), str(parent.get("name")))
-            listeners = iter_mappings(get(self.snapshot.get(gateway), "spec", "listeners"))
+            listeners = filter_mappings(get(self.snapshot.get(gateway), "spec", "listeners"))
             names = tuple(str(listener.get("name")) for listener in listeners)
             if names and (section := parent.get("sectionName")) and section not in names:
                 yield UnresolvedReference(

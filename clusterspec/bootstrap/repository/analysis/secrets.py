@@ -5,7 +5,8 @@ from dataclasses import dataclass
 from typing import Any
 
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 GROUP = "external-secrets.io"
 KINDS = {"ClusterExternalSecret", "ExternalSecret", "PushSecret"}
@@ -39,10 +40,10 @@ def list_store_refs(obj: RenderedObject) -> Iterator[SourceReference]:
     """Yield an external secret's references to stores."""
     spec = spec_path(obj)
     yield from _read_store_reference(obj, (*spec, "secretStoreRef"))
-    for number, _ in enumerate(iter_mappings(obj.get("spec", "secretStoreRefs", default=[]))):
+    for number, _ in enumerate(filter_mappings(obj.get("spec", "secretStoreRefs", default=[]))):
         yield from _read_store_reference(obj, ("spec", "secretStoreRefs", number))
     for key in ("data", "dataFrom"):
-        for number, _ in enumerate(iter_mappings(obj.get(*spec, key, default=[]))):
+        for number, _ in enumerate(filter_mappings(obj.get(*spec, key, default=[]))):
             yield from _read_store_reference(obj, (*spec, key, number, "sourceRef", "storeRef"))
 
 
@@ -55,7 +56,7 @@ def _read_store_reference(obj: RenderedObject, path: tuple[str | int, ...]) -> I
 def list_generator_refs(obj: RenderedObject) -> Iterator[SourceReference]:
     """Yield an external secret's references to generators."""
     spec = spec_path(obj)
-    for number, entry in enumerate(iter_mappings(obj.get(*spec, "dataFrom", default=[]))):
+    for number, entry in enumerate(filter_mappings(obj.get(*spec, "dataFrom", default=[]))):
         path = (*spec, "dataFrom", number, "sourceRef", "generatorRef")
         if reference := get(entry, "sourceRef", "generatorRef"):
             yield SourceReference(
@@ -66,10 +67,10 @@ def list_generator_refs(obj: RenderedObject) -> Iterator[SourceReference]:
 def list_remote_keys(obj: RenderedObject) -> Iterator[tuple[str, str, FileLocation]]:
     """Yield (Secret key, remote key, location) for each fetched value. The Secret key is "" for ``dataFrom``."""
     spec = spec_path(obj)
-    for number, entry in enumerate(iter_mappings(obj.get(*spec, "data", default=[]))):
+    for number, entry in enumerate(filter_mappings(obj.get(*spec, "data", default=[]))):
         key = str(get(entry, "remoteRef", "key", default=""))
         yield str(get(entry, "secretKey", default="")), key, obj.at(*spec, "data", number)
-    for number, entry in enumerate(iter_mappings(obj.get(*spec, "dataFrom", default=[]))):
+    for number, entry in enumerate(filter_mappings(obj.get(*spec, "dataFrom", default=[]))):
         if key := get(entry, "extract", "key"):
             yield "", str(key), obj.at(*spec, "dataFrom", number)
 

@@ -14,7 +14,8 @@ from clusterspec.bootstrap.repository.reading.charts import DocumentsByFile
 from clusterspec.bootstrap.repository.reading.files import CheckoutFiles
 from clusterspec.bootstrap.repository.reading.helm import Chart, HelmRelease, ValuesLayer
 from clusterspec.bootstrap.repository.reading.paths import file_name_of, folder_of, is_within, join_path
-from clusterspec.bootstrap.repository.values import FileLocation, Map, RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import FileLocation, Map, RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 GROUP = "argoproj.io"
 
@@ -171,7 +172,7 @@ def build_release(source: Source, local: Chart | None, by_file: DocumentsByFile)
                 layer if line_numbers_match else ValuesLayer(layer.values, partial(_fixed_place, place))
                 for layer in charts.parse_values(helm[key], place)
             )
-    for index, parameter in enumerate(iter_mappings(helm.get("parameters"))):
+    for index, parameter in enumerate(filter_mappings(helm.get("parameters"))):
         value = parameter.get("value")
         if not parameter.get("forceString"):
             value = {"true": True, "false": False}.get(str(value), value)

@@ -18,8 +18,8 @@ from clusterspec.bootstrap.repository.reading.argo_templates import (
 from clusterspec.bootstrap.repository.reading.files import CheckoutFiles
 from clusterspec.bootstrap.repository.reading.helm import merge
 from clusterspec.bootstrap.repository.reading.paths import file_name_of, folder_of, join_path
-from clusterspec.bootstrap.repository.values import get, iter_mappings
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.bootstrap.repository.values import get
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 from clusterspec.core.kube.selectors import selector_matches
 
 MAX_APPLICATIONS = 2000
@@ -39,10 +39,10 @@ class GeneratorExpander:
         """Return each Application's parameters. A generator that queries a server yields one partial set."""
         parameter_sets = [
             parameters
-            for generator in iter_mappings(generators)
+            for generator in filter_mappings(generators)
             for parameters in self._expand_and_filter(generator)
         ]
-        return parameter_sets[:MAX_APPLICATIONS] if any(iter_mappings(generators)) else [_UNKNOWN]
+        return parameter_sets[:MAX_APPLICATIONS] if any(filter_mappings(generators)) else [_UNKNOWN]
 
     def _expand_and_filter(self, generator: dict[str, Any]) -> list[Parameters]:
         selector = get(generator, "selector", default={})
@@ -55,9 +55,9 @@ class GeneratorExpander:
     def _expand_generator(self, generator: dict[str, Any]) -> list[Parameters]:
         if "list" in generator:
             open_ended = [_UNKNOWN] if get(generator, "list", "elementsYaml") else []
-            return [*iter_mappings(get(generator, "list", "elements")), *open_ended]
+            return [*filter_mappings(get(generator, "list", "elements")), *open_ended]
         if "matrix" in generator:
-            return self._expand_matrix(list(iter_mappings(get(generator, "matrix", "generators"))))
+            return self._expand_matrix(filter_mappings(get(generator, "matrix", "generators")))
         if "merge" in generator:
             return self._expand_merge(get(generator, "merge", default={}))
         git = get(generator, "git", default={})
@@ -86,7 +86,7 @@ class GeneratorExpander:
         keys = [str(key).split(".") for key in get(spec, "mergeKeys", default=[])]
         parameter_sets: list[Parameters]
         parameter_sets, *overrides = [
-            self._expand_and_filter(inner) for inner in iter_mappings(spec.get("generators"))
+            self._expand_and_filter(inner) for inner in filter_mappings(spec.get("generators"))
         ] or [[_UNKNOWN]]
 
         def identity(parameters: Parameters) -> str:
@@ -102,7 +102,7 @@ class GeneratorExpander:
         return parameter_sets
 
     def _expand_directories(self, git: dict[str, Any]) -> Iterator[Parameters]:
-        patterns = list(iter_mappings(git.get("directories")))
+        patterns = filter_mappings(git.get("directories"))
         for folder in self._folders if patterns else ():
             # A wildcard does not match a slash here.
             same_depth = [entry for entry in patterns if _pattern(entry).count("/") == folder.count("/")]
@@ -110,7 +110,7 @@ class GeneratorExpander:
                 yield _with_path({}, git, folder)
 
     def _expand_files(self, git: dict[str, Any]) -> Iterator[Parameters]:
-        patterns = list(iter_mappings(git.get("files")))
+        patterns = filter_mappings(git.get("files"))
         if self._files is None or not patterns:
             return
         # By default Argo CD runs `git ls-files`, whose wildcards match slashes.
@@ -120,7 +120,7 @@ class GeneratorExpander:
             except OSError, UnicodeDecodeError, limits.LimitExceeded:
                 documents, parse_error = (), True
             body: Any = _UNKNOWN if parse_error else documents[0].body if documents else {}
-            for content in iter_mappings(body if isinstance(body, list) else [body]):
+            for content in filter_mappings(body if isinstance(body, list) else [body]):
                 yield _with_path(content, git, folder_of(name), file_name_of(name))
 
 

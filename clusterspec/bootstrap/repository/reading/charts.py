@@ -15,8 +15,8 @@ from clusterspec.bootstrap.repository.values import (
     RenderedObject,
     find_line,
     get,
-    iter_mappings,
 )
+from clusterspec.core.jsonobjects import filter_mappings
 
 CHART_FILE = "Chart.yaml"
 GROUP = "helm.toolkit.fluxcd.io"
@@ -144,7 +144,7 @@ def _read_values_from(
     by_file: DocumentsByFile,
 ) -> Iterator[ValuesLayer]:
     """Yield the values from a HelmRelease's ``valuesFrom`` ConfigMaps, in order."""
-    for source in iter_mappings(obj.get("spec", "valuesFrom")):
+    for source in filter_mappings(obj.get("spec", "valuesFrom")):
         config_map = objects_by_key.get(("ConfigMap", obj.namespace, str(source.get("name"))))
         key = str(source.get("valuesKey", "values.yaml"))
         if (
@@ -164,7 +164,7 @@ def _read_values_from(
 def _find_generator_file(by_file: DocumentsByFile, obj: RenderedObject, key: str) -> str:
     """Return the file from which a Kustomize ``configMapGenerator`` fills this ConfigMap key, or ""."""
     for document in by_file.get(obj.file, ()):
-        for generator in iter_mappings(get(document.body, "configMapGenerator")):
+        for generator in filter_mappings(get(document.body, "configMapGenerator")):
             for entry in (
                 get(generator, "files", default=[]) if str(generator.get("name")) in obj.name else ()
             ):
@@ -248,7 +248,7 @@ def list_remote_dependencies(release: HelmRelease, by_file: DocumentsByFile) -> 
     locked = {
         str(dependency.get("name")): dependency.get("version")
         for lock in locks
-        for dependency in iter_mappings(get(lock.body, "dependencies"))
+        for dependency in filter_mappings(get(lock.body, "dependencies"))
     }
     layers = (*read_values_file(by_file, join_path(chart.folder, "values.yaml")), *release.layers)
     for document in documents:

@@ -26,7 +26,8 @@ from clusterspec.bootstrap.repository.reading.rendering import RenderTracker
 from clusterspec.bootstrap.repository.reading.roots import RootKustomization
 from clusterspec.bootstrap.repository.reading.sources import FluxSources
 from clusterspec.bootstrap.repository.reading.substitution import BadSubstitution, Variables
-from clusterspec.bootstrap.repository.values import RenderedObject, UnreadFile, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, UnreadFile
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.core.text import decode_base64_strictly
 
 SOPS_PREFIX = "ENC["
@@ -191,7 +192,7 @@ class ClusterBuilder:
 
 def _list_variable_sources(kustomization: FluxKustomization) -> Iterator[tuple[tuple[str, str, str], bool]]:
     """Yield the `Settings` key of each ``substituteFrom`` entry, and whether it is an optional ConfigMap."""
-    for source in iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom")):
+    for source in filter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom")):
         key = str(source.get("kind")), kustomization.object.namespace, str(source.get("name"))
         yield key, source.get("optional") is True and source.get("kind") == "ConfigMap"
 

@@ -24,13 +24,8 @@ from clusterspec.bootstrap.repository.reading.sources import (
     find_nearest_source,
     normalize_repo_url,
 )
-from clusterspec.bootstrap.repository.values import (
-    FileLocation,
-    RenderedObject,
-    UnreadFile,
-    get,
-    iter_mappings,
-)
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, UnreadFile, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 ARTIFACT_KIND, GENERATOR_KIND, GIT_KIND = "ExternalArtifact", "ArtifactGenerator", "GitRepository"
 
@@ -257,7 +252,7 @@ class ArtifactResolver:
         external_folders = list(base_delivery.open)
         defects = list(base_delivery.defects)
         is_certain = base_delivery.sure
-        for index, include in enumerate(iter_mappings(source.get("spec", "include"))):
+        for index, include in enumerate(filter_mappings(source.get("spec", "include"))):
             name = str(get(include, "repository", "name"))
             included = self.resolve_source({"kind": GIT_KIND, "name": name}, source) or self._external
             origin = join_path("", str(include.get("fromPath") or "").lstrip("/"))
@@ -294,7 +289,7 @@ class ArtifactResolver:
 
     def _resolve_alias(self, generator: RenderedObject, alias: str) -> ArtifactContent:
         """Return the content of the source that "@alias" refers to."""
-        for reference in iter_mappings(generator.get("spec", "sources")):
+        for reference in filter_mappings(generator.get("spec", "sources")):
             if f"@{reference.get('alias')}" != alias:
                 continue
             delivery = self.resolve_source(reference, generator) or self._external
@@ -320,7 +315,7 @@ class ArtifactResolver:
         merged: set[str] = set()
         defects: list[MissingSourcePath] = []
         is_certain = True
-        for index, copy in enumerate(iter_mappings(generator.get(*field_path))):
+        for index, copy in enumerate(filter_mappings(generator.get(*field_path))):
             origin = copying.fill_placeholders(copy.get("from"), artifact.values)
             alias, _, pattern = origin.partition("/")
             to = copying.fill_placeholders(copy.get("to"), artifact.values).partition("/")[2].lstrip("/")

@@ -5,8 +5,9 @@ from dataclasses import dataclass, field
 from functools import cached_property
 from typing import Any
 
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get
 from clusterspec.core.durations import parse_go
+from clusterspec.core.jsonobjects import filter_mappings
 
 GROUP = "kustomize.toolkit.fluxcd.io"
 
@@ -129,7 +130,7 @@ def _parse_references(obj: RenderedObject, key: str, kind: str) -> tuple[Referen
     entries = obj.get("spec", key, default=[])
     return tuple(
         _parse_reference(obj, entry, "spec", key, index, kind=kind)
-        for index, entry in enumerate(iter_mappings(entries))
+        for index, entry in enumerate(filter_mappings(entries))
     )
 
 

@@ -26,13 +26,8 @@ from clusterspec.bootstrap.repository.reading.kustomize import (
 )
 from clusterspec.bootstrap.repository.reading.paths import file_name_of, is_within, join_path
 from clusterspec.bootstrap.repository.reading.rendering import RenderTracker
-from clusterspec.bootstrap.repository.values import (
-    FileLocation,
-    RenderedObject,
-    UnreadFile,
-    get,
-    iter_mappings,
-)
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, UnreadFile, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 _SOURCE_COMMENT = re.compile(r"^# Source: [^/\n]+/(.+)$", re.MULTILINE)
 _UNSTAGED_FILES = {CHART_FILE, "Chart.lock", "requirements.lock", "requirements.yaml", "values.schema.json"}
@@ -116,7 +111,7 @@ class ChartRenderer:
             for folder, subchart in self.own.items()
             if folder == join_path(charts_folder, file_name_of(folder))
         }
-        for dependency in iter_mappings(get(chart.document.body, "dependencies")):
+        for dependency in filter_mappings(get(chart.document.body, "dependencies")):
             address = str(dependency.get("repository"))
             other = self.own.get(join_path(chart.folder, address.removeprefix("file://")))
             if address.startswith("file://") and other is not None and other not in subcharts.values():
@@ -150,7 +145,7 @@ class ChartRenderer:
         metadata.pop("kubeVersion", None)
         metadata["dependencies"] = [
             dependency
-            for dependency in iter_mappings(metadata.get("dependencies"))
+            for dependency in filter_mappings(metadata.get("dependencies"))
             if str(dependency.get("name")) in available
         ]
         (destination / CHART_FILE).write_text(json.dumps(metadata, ensure_ascii=False), encoding="utf-8")

@@ -4,7 +4,8 @@ import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass, field, replace
 
-from clusterspec.bootstrap.repository.values import Document, Map, RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import Document, Map, RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 _NAMESPACED = frozenset({"ClusterServiceVersion"})
 """Namespaced kinds whose name suggests that they are cluster-scoped."""
@@ -81,7 +82,7 @@ def extract_manifests(body: object) -> Iterator[Map]:
     if body["kind"].endswith("List") and isinstance(body.get("items"), list):
         yield from (
             manifest
-            for manifest in iter_mappings(body["items"])
+            for manifest in filter_mappings(body["items"])
             if isinstance(manifest, Map) and "kind" in manifest
         )
     else:

@@ -50,8 +50,8 @@ from clusterspec.bootstrap.repository.values import (
     RenderedObject,
     UnreadFile,
     get,
-    iter_mappings,
 )
+from clusterspec.core.jsonobjects import filter_mappings
 
 ORIGIN_ANNOTATION = "config.kubernetes.io/origin"
 STAGED_FOLDER = "repository"
@@ -314,13 +314,13 @@ def _apply_overrides(
     # Flux patches are always inline. Drop `path`, which Kustomize would open or fetch.
     patches = [
         {key: to_builtin_types(entry[key]) for key in ("patch", "target") if key in entry}
-        for entry in iter_mappings(spec.get("patches"))
+        for entry in filter_mappings(spec.get("patches"))
     ]
     for key, more in (("patches", patches), ("components", components)):
         if more:
             changed[key] = [*get(original, key, default=[]), *more]
-    if overrides := to_builtin_types(list(iter_mappings(spec.get("images")))):
-        images = {str(entry.get("name")): dict(entry) for entry in iter_mappings(original.get("images"))}
+    if overrides := to_builtin_types(filter_mappings(spec.get("images"))):
+        images = {str(entry.get("name")): dict(entry) for entry in filter_mappings(original.get("images"))}
         for entry in overrides:
             image = images.setdefault(str(entry.get("name")), {})
             if entry.get("newTag") or entry.get("digest"):

@@ -17,7 +17,8 @@ import yaml
 
 from clusterspec.bootstrap.repository.reading.kustomizations import to_builtin_types
 from clusterspec.bootstrap.repository.reading.programs import ProgramRunner, RenderOutput
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 GROUP, KIND, PROVIDER_KIND = "fluxcd.controlplane.io", "ResourceSet", "ResourceSetInputProvider"
 _MAX_INPUTS = 1000
@@ -41,7 +42,9 @@ def list_providers(resource_set: RenderedObject, objects: Sequence[RenderedObjec
         provider
         for provider in objects
         if (provider.kind, provider.namespace) == (PROVIDER_KIND, resource_set.namespace)
-        and any(_selects(entry, provider) for entry in iter_mappings(resource_set.get("spec", "inputsFrom")))
+        and any(
+            _selects(entry, provider) for entry in filter_mappings(resource_set.get("spec", "inputsFrom"))
+        )
     ]
 
 
@@ -56,19 +59,19 @@ def _selects(entry: dict[str, Any], provider: RenderedObject) -> bool:
             else term.get("key") in labels
         )
         == (term.get("operator") in ("In", "Exists"))
-        for term in iter_mappings(get(entry, "selector", "matchExpressions"))
+        for term in filter_mappings(get(entry, "selector", "matchExpressions"))
     )
 
 
 def _list_inputs(resource_set: RenderedObject, objects: Sequence[RenderedObject]) -> list[Any] | None:
     """Return the input sets, or None if some of them exist only in a cluster."""
     providers = list_providers(resource_set, objects)
-    entries = iter_mappings(resource_set.get("spec", "inputsFrom"))
+    entries = filter_mappings(resource_set.get("spec", "inputsFrom"))
     if any(provider.get("spec", "type") != "Static" for provider in providers) or not all(
         any(_selects(entry, provider) for provider in providers) for entry in entries
     ):
         return None
-    exported = [(resource_set, [*iter_mappings(resource_set.get("spec", "inputs"))])]
+    exported = [(resource_set, filter_mappings(resource_set.get("spec", "inputs")))]
     exported += ((obj, [obj.get("spec", "defaultValues", default={})]) for obj in providers)
     by_provider = {
         re.sub(r"\W+", "_", obj.name.lower()): [
@@ -99,8 +102,8 @@ def render_steps(
     if (inputs := _list_inputs(resource_set, objects)) is None:
         yield RenderOutput(error="its inputs are not static")
         return
-    for step in [*iter_mappings(resource_set.get("spec", "steps"))] or [resource_set.get("spec", default={})]:
-        resources = to_builtin_types([*iter_mappings(step.get("resources"))])
+    for step in filter_mappings(resource_set.get("spec", "steps")) or [resource_set.get("spec", default={})]:
+        resources = to_builtin_types(filter_mappings(step.get("resources")))
         text = f"{yaml.safe_dump_all(resources, width=math.inf)}\n---\n{step.get('resourcesTemplate') or ''}"
         chart = Path(tempfile.mkdtemp(prefix="resource-set-", dir=scratch))
         (chart / "templates").mkdir()

@@ -10,7 +10,8 @@ from typing import Any
 
 from clusterspec.bootstrap.repository.reading import flux
 from clusterspec.bootstrap.repository.reading.paths import is_within, join_path, walk_parents
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 FLUX_SYSTEM = "flux-system"
 """The default name of the root Kustomization, of its source and of their namespace."""
@@ -89,9 +90,9 @@ class FluxSources:
     def of_artifact(self, name: str, path: str) -> str | None:
         """Return the repository folder that an ArtifactGenerator copies to ``path`` in its artifact."""
         for generator in self._generators:
-            for artifact in iter_mappings(generator.get("spec", "artifacts")):
+            for artifact in filter_mappings(generator.get("spec", "artifacts")):
                 if artifact.get("name") == name:
-                    for copy in iter_mappings(artifact.get("copy")):
+                    for copy in filter_mappings(artifact.get("copy")):
                         if (folder := _find_copy_origin(copy, path)) is not None:
                             return folder
         return None

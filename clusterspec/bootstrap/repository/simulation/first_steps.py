@@ -18,8 +18,8 @@ from clusterspec.bootstrap.repository.reading.helm import HelmRelease, merge
 from clusterspec.bootstrap.repository.reading.paths import file_name_of, folder_of, join_path
 from clusterspec.bootstrap.repository.reading.sources import find_nearest_source
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import Expression, FileLocation, get, iter_mappings
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.bootstrap.repository.values import Expression, FileLocation, get
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 
 _UNKNOWN = "__templated__"
 _TEMPLATE_LINE = re.compile(r"^[ \t]*(?:\{\{[^\n]*?\}\}[ \t]*)+$", re.MULTILINE)
@@ -79,7 +79,7 @@ def list_first_steps(repo: Repository) -> tuple[FirstStep, ...]:
 
 
 def _is_helmfile(body: Any) -> bool:
-    releases = iter_mappings(get(body, "releases"))
+    releases = filter_mappings(get(body, "releases"))
     return not get(body, "apiVersion") and any("chart" in entry or "namespace" in entry for entry in releases)
 
 
@@ -122,8 +122,8 @@ def _read_helmfile(repo: Repository, file: str) -> Iterator[FirstStep]:
     defaults = get(state, "helmDefaults", default={})
     # Such a file is rendered, and only the CRDs in its output are applied.
     is_for_crds = "--include-crds" in str(defaults.get("args")) or "crd" in file_name_of(file).lower()
-    repositories = {entry.get("name"): entry for entry in iter_mappings(state.get("repositories"))}
-    for written in _sort_by_needs([*iter_mappings(state.get("releases"))]):
+    repositories = {entry.get("name"): entry for entry in filter_mappings(state.get("repositories"))}
+    for written in _sort_by_needs(filter_mappings(state.get("releases"))):
         parents = [
             state.get("defaultInherit"),
             *(get(entry, "template") for entry in get(written, "inherit", default=[])),
@@ -207,7 +207,7 @@ def _read_terraform(repo: Repository, block: Block) -> FirstStep:
 
 
 def _read_set_values(entries: Any) -> Iterator[Any]:
-    for entry in iter_mappings(entries):
+    for entry in filter_mappings(entries):
         value = entry.get("value")
         value = {"true": True, "false": False}.get(value, value) if isinstance(value, str) else value
         yield _keep_literal(charts.parse_set_value(str(entry.get("name")), value, FileLocation("")).values)

@@ -8,8 +8,8 @@ from clusterspec.bootstrap.repository.analysis import applied_objects, pod_templ
 from clusterspec.bootstrap.repository.analysis.words import PLACEHOLDER, is_off
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.simulation.steps import CRD, Reference, Target
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get, iter_mappings
-from clusterspec.core.jsonobjects import mapping_or_empty, walk_strings, walk_values
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings, mapping_or_empty, walk_strings, walk_values
 
 Path = tuple[str | int, ...]
 PVC = "PersistentVolumeClaim"
@@ -259,14 +259,14 @@ def list_written_targets(obj: RenderedObject) -> Iterator[Target]:
     elif obj.kind == "OpenTelemetryCollector":
         yield Target("Service", obj.namespace, f"{obj.name}-collector")
     elif obj.kind == "ArtifactGenerator":
-        artifacts = iter_mappings(obj.get("spec", "artifacts"))
+        artifacts = filter_mappings(obj.get("spec", "artifacts"))
         yield from (Target("ExternalArtifact", obj.namespace, str(entry.get("name"))) for entry in artifacts)
 
 
 def list_embedded_targets(value: Any, namespace: str) -> Iterator[Target]:
     """Yield the objects whose manifests are part of Helm values or of another object."""
     for _, section in walk_values(value):
-        for manifest in iter_mappings(section if isinstance(section, list) else [section]):
+        for manifest in filter_mappings(section if isinstance(section, list) else [section]):
             if "apiVersion" in manifest and (name := get(manifest, "metadata", "name")):
                 kind = str(manifest.get("kind"))
                 manifest_namespace = str(get(manifest, "metadata", "namespace") or namespace)

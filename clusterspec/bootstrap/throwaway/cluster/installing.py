@@ -15,7 +15,7 @@ from clusterspec.bootstrap.repository.simulation import crds
 from clusterspec.bootstrap.repository.simulation.argo import find_own_cluster_names
 from clusterspec.bootstrap.repository.simulation.first_steps import FirstStep
 from clusterspec.bootstrap.repository.simulation.steps import CRD
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.planning.deployment import name_release
 from clusterspec.bootstrap.throwaway.planning.flux_settings import FluxSettings, read_flux_settings
 from clusterspec.bootstrap.throwaway.planning.plan import Plan
@@ -24,6 +24,7 @@ from clusterspec.bootstrap.throwaway.rewrite import yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.adapting import Adapter
 from clusterspec.bootstrap.throwaway.rewrite.trimming import Trimmer
 from clusterspec.bootstrap.throwaway.workspace import Journal, Workspace
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.target.inventory.problem import UserError
 
 _TIMEOUT_SECONDS = 600.0
@@ -226,7 +227,7 @@ class Installer:
             versions = (
                 f"--api-versions={api},{api}/{get(definition, 'spec', 'names', 'kind')}"
                 for definition in definitions
-                for version in iter_mappings(get(definition, "spec", "versions"))
+                for version in filter_mappings(get(definition, "spec", "versions"))
                 for api in [f"{get(definition, 'spec', 'group')}/{version.get('name')}"]
             )
             return arguments, _parse(

@@ -5,9 +5,10 @@ from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
 from clusterspec.bootstrap.repository.simulation.steps import Target
-from clusterspec.bootstrap.repository.values import RenderedObject, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject
 from clusterspec.bootstrap.throwaway.cluster.serving import NAMESPACE
 from clusterspec.bootstrap.throwaway.planning.prerequisites import GATEWAY_GROUP
+from clusterspec.core.jsonobjects import filter_mappings
 
 NAME = "traefik"
 GATEWAY_API_VERSION = "v1.5.1"
@@ -35,7 +36,7 @@ def build_requests(
         listener["port"]
         for obj in objects
         if obj.kind == "Gateway" and obj.get("spec", "gatewayClassName") in gateway_classes
-        for listener in iter_mappings(obj.get("spec", "listeners"))
+        for listener in filter_mappings(obj.get("spec", "listeners"))
         if isinstance(listener.get("port"), int) and listener.get("protocol") != "UDP"
     }
     arguments = [

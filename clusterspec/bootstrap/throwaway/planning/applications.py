@@ -19,9 +19,10 @@ from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.reading.paths import file_name_of, folder_of, is_within
 from clusterspec.bootstrap.repository.simulation import simulation
 from clusterspec.bootstrap.repository.simulation.steps import Link, Member, Stage
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
 from clusterspec.bootstrap.throwaway.planning.deployment import LEFT_OUT_ANNOTATION, Deployment, name_release
 from clusterspec.bootstrap.throwaway.rewrite import yaml_files
+from clusterspec.core.jsonobjects import filter_mappings
 
 FLUX_CHARTS = ("flux-operator", "flux-instance", "flux2", "flux2-sync")
 _JOB_KINDS = ("Job", "CronJob")
@@ -282,10 +283,12 @@ def _leads_to(obj: RenderedObject, other: Member) -> bool:
     backends = {
         str(entry.get("name"))
         for mapping in yaml_files.iter_nested_mappings(obj.get("spec"))
-        for entry in iter_mappings([mapping.get("service"), *get(mapping, "backendRefs", default=[])])
+        for entry in filter_mappings([mapping.get("service"), *get(mapping, "backendRefs", default=[])])
     }
-    routes = iter_mappings(obj.get("spec", "routes"))
-    backends |= {str(entry.get("name")) for route in routes for entry in iter_mappings(route.get("services"))}
+    routes = filter_mappings(obj.get("spec", "routes"))
+    backends |= {
+        str(entry.get("name")) for route in routes for entry in filter_mappings(route.get("services"))
+    }
     if other.releases:
         return any(f"{name}-".startswith(f"{other.releases[0].release_name}-") for name in backends)
     return other.object.kind == "Service" and other.object.name in backends

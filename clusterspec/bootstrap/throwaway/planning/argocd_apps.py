@@ -9,8 +9,8 @@ from typing import Any
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.reading.kustomizations import to_builtin_types
 from clusterspec.bootstrap.repository.reading.paths import folder_of
-from clusterspec.bootstrap.repository.values import iter_mappings
 from clusterspec.bootstrap.throwaway.rewrite.working_tree import Copy
+from clusterspec.core.jsonobjects import filter_mappings
 
 _CHART = "argocd-apps"
 _KINDS = {"projects": "AppProject", "applications": "Application", "applicationsets": "ApplicationSet"}
@@ -38,6 +38,6 @@ def _build_manifests(release: HelmRelease) -> Iterator[dict[str, Any]]:
         entries = to_builtin_types(release.values.get(key))
         if isinstance(entries, dict):  # Version 1 of the chart has lists instead.
             entries = [{"name": name, **entry} for name, entry in entries.items() if isinstance(entry, dict)]
-        for entry in iter_mappings(entries):
+        for entry in filter_mappings(entries):
             metadata = {field: entry.pop(name) for name, field in _METADATA.items() if name in entry}
             yield {"apiVersion": "argoproj.io/v1alpha1", "kind": kind, "metadata": metadata, "spec": entry}

@@ -11,7 +11,6 @@ from pathlib import Path
 from clusterspec.bootstrap.repository.analysis import known_charts
 from clusterspec.bootstrap.repository.reading.clusters import decode_data
 from clusterspec.bootstrap.repository.simulation.outside import ExistingObjects
-from clusterspec.bootstrap.repository.values import iter_mappings
 from clusterspec.bootstrap.throwaway.cluster import serving
 from clusterspec.bootstrap.throwaway.planning import step_sources
 from clusterspec.bootstrap.throwaway.planning.applications import Application, is_workload
@@ -23,6 +22,7 @@ from clusterspec.bootstrap.throwaway.planning.viability import KIND_STORAGE_CLAS
 from clusterspec.bootstrap.throwaway.rewrite import isolating, outside, working_tree, yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.placeholders import ANY_NAMESPACE, DEFAULT_DOMAIN, Placeholders
 from clusterspec.bootstrap.throwaway.rewrite.rewriting import Rewriter
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.core.text import join_with_and, pluralize, sanitize_text, truncate_end
 from clusterspec.target.inventory.throwaway import Throwaway
 
@@ -249,7 +249,7 @@ def _format_variables(plan: Plan) -> Iterator[str]:
     sources = {
         (obj.namespace, source.get("name"))
         for obj in deployment.objects
-        for source in iter_mappings(obj.get("spec", "postBuild", "substituteFrom"))
+        for source in filter_mappings(obj.get("spec", "postBuild", "substituteFrom"))
     }
     values = {**plan.placeholders.variables}
     for obj in deployment.objects:

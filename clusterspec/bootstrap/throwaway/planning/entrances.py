@@ -7,7 +7,7 @@ from typing import Any
 from clusterspec.bootstrap.repository.analysis import known_charts
 from clusterspec.bootstrap.repository.analysis.words import is_off
 from clusterspec.bootstrap.repository.simulation.steps import Member, Target
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.planning.applications import (
     Layout,
     get_namespace,
@@ -15,7 +15,7 @@ from clusterspec.bootstrap.throwaway.planning.applications import (
     name_member,
 )
 from clusterspec.bootstrap.throwaway.planning.prerequisites import GATEWAY_GROUP, Prerequisite
-from clusterspec.core.jsonobjects import walk_strings, walk_values
+from clusterspec.core.jsonobjects import filter_mappings, walk_strings, walk_values
 
 CLASS_KINDS = ("IngressClass", "GatewayClass")
 _CONTROLLER = re.compile(
@@ -43,7 +43,7 @@ class Entrances:
     def _is_controller(self, member: Member) -> bool:
         if member.releases:
             return any(_CONTROLLER.search(known_charts.name_of(release)) for release in member.releases)
-        containers = iter_mappings(member.object.get("spec", "template", "spec", "containers"))
+        containers = filter_mappings(member.object.get("spec", "template", "spec", "containers"))
         images = (re.split("[:@]", str(container.get("image")))[0] for container in containers)
         return member.object.group == "apps" and any(map(_CONTROLLER.search, images))
 
@@ -59,7 +59,7 @@ class Entrances:
                 if path[-1:] == ("parentRefs",) and not is_off(content, path):
                     yield from (
                         self._find_gateway(parent, get_namespace(user))
-                        for parent in iter_mappings(parents)
+                        for parent in filter_mappings(parents)
                         if parent.get("kind", "Gateway") == "Gateway"
                     )
 

@@ -7,8 +7,9 @@ from dataclasses import dataclass
 from typing import Any
 
 from clusterspec.bootstrap.repository.reading.kustomizations import to_builtin_types
-from clusterspec.bootstrap.repository.values import Expression, get, iter_mappings
+from clusterspec.bootstrap.repository.values import Expression, get
 from clusterspec.bootstrap.throwaway.planning.deployment import Deployment
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.core.text import find_common_prefix
 
 _DEFAULT_COMPONENTS = (
@@ -43,7 +44,7 @@ def read_flux_settings(original: Deployment) -> FluxSettings:
     components = [*map(str, get(spec, "components", default=[]) or _DEFAULT_COMPONENTS)]
     if any(obj.kind == "ArtifactGenerator" for obj in original.objects):
         components.append("source-watcher")
-    patches = [*iter_mappings(to_builtin_types(get(spec, "kustomize", "patches", default=[])))]
+    patches = filter_mappings(to_builtin_types(get(spec, "kustomize", "patches", default=[])))
     if size := _SIZES.get(str(get(spec, "cluster", "size"))):
         path = "/spec/template/spec/containers/0/args/-"
         operations = [

@@ -18,7 +18,7 @@ from clusterspec.bootstrap.repository.reading.kustomizations import to_builtin_t
 from clusterspec.bootstrap.repository.reading.paths import folder_of
 from clusterspec.bootstrap.repository.reading.sources import FLUX_SYSTEM, get_source_path
 from clusterspec.bootstrap.repository.simulation.steps import CRD
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
 from clusterspec.bootstrap.throwaway.planning.applications import Layout, list_changed
 from clusterspec.bootstrap.throwaway.planning.deployment import Deployment, name_release
 from clusterspec.bootstrap.throwaway.planning.selection import Request, Selection
@@ -30,6 +30,7 @@ from clusterspec.bootstrap.throwaway.rewrite.placeholders import ANY_NAMESPACE, 
 from clusterspec.bootstrap.throwaway.rewrite.rewriting import Rewriter
 from clusterspec.bootstrap.throwaway.rewrite.sources import Redirection
 from clusterspec.bootstrap.throwaway.rewrite.variables import read_with_variables
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.core.kube import argocd
 from clusterspec.core.text import join_with_and, pluralize
 from clusterspec.target.inventory.problem import UserError
@@ -271,7 +272,7 @@ def _list_root_variables(
 ) -> Iterator[dict[str, Any]]:
     """Yield the objects from which the root takes variables. It cannot start without them, even to apply them."""
     objects = {str(obj): obj for obj in (*rewriter.original.objects, *rendered.objects)}
-    for entry in iter_mappings(get(root, "spec", "postBuild", "substituteFrom")):
+    for entry in filter_mappings(get(root, "spec", "postBuild", "substituteFrom")):
         name = f"{entry.get('kind')} {root['metadata']['namespace']}/{entry.get('name')}"
         if name in objects and entry.get("optional") is not True:
             rewriter.log.record(name, "applied before the root, which needs it")

@@ -15,7 +15,7 @@ from clusterspec.bootstrap.repository.analysis import known_charts
 from clusterspec.bootstrap.repository.analysis.words import is_off
 from clusterspec.bootstrap.repository.simulation import crds, references
 from clusterspec.bootstrap.repository.simulation.steps import CRD, Link, Member, Step, Target, Use
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.planning.applications import (
     Layout,
     Unit,
@@ -26,7 +26,7 @@ from clusterspec.bootstrap.throwaway.planning.applications import (
 )
 from clusterspec.bootstrap.throwaway.rewrite import yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.kustomize_patches import NAME_HASH
-from clusterspec.core.jsonobjects import walk_strings, walk_values
+from clusterspec.core.jsonobjects import filter_mappings, walk_strings, walk_values
 
 GATEWAY_GROUP = "gateway.networking.k8s.io"
 Provider = Member | Unit
@@ -410,7 +410,7 @@ def _is_in_values(values: Any, target: Target) -> bool:
     if target.kind in sections:
         return bool(get(values, sections[target.kind]) or get(values, "rawResources"))
     return any(
-        "size" in volume for volume in iter_mappings([*get(values, "persistence", default={}).values()])
+        "size" in volume for volume in filter_mappings([*get(values, "persistence", default={}).values()])
     )
 
 

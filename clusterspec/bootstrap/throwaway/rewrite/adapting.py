@@ -9,9 +9,10 @@ import re
 from collections.abc import Collection, Iterable, Iterator
 from typing import Any
 
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.rewrite import yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.trimming import VOLUME_FOLDER
+from clusterspec.core.jsonobjects import filter_mappings
 
 REQUESTS = "resource requests"
 _ARCHITECTURES = {"x86_64": "amd64", "aarch64": "arm64"}
@@ -71,7 +72,7 @@ class Adapter:
         ]:
             del selector[key]
             yield "choice of a node"
-        terms = list(iter_mappings(mapping.get("nodeSelectorTerms")))
+        terms = filter_mappings(mapping.get("nodeSelectorTerms"))
         if terms and not any(_is_satisfied(term, labels) for term in terms):
             mapping["nodeSelectorTerms"] = [{"matchExpressions": [dict(_ANY_NODE)]}]
             yield "choice of a node"
@@ -141,15 +142,15 @@ def _list_wanted_labels(content: Any) -> Iterator[tuple[str, str]]:
     for mapping in yaml_files.iter_nested_mappings(content):
         selector = get(mapping, "nodeSelector", default={})
         yield from ((key, _to_text(value)) for key, value in selector.items() if _is_label(value))
-        for expression in iter_mappings(get(mapping, "nodeSelectorTerms", 0, "matchExpressions")):
+        for expression in filter_mappings(get(mapping, "nodeSelectorTerms", 0, "matchExpressions")):
             if expression.get("operator") in {"In", "Exists"}:
                 yield str(expression.get("key")), _to_text(get(expression, "values", 0, default="true"))
-        for constraint in iter_mappings(mapping.get("topologySpreadConstraints")):
+        for constraint in filter_mappings(mapping.get("topologySpreadConstraints")):
             yield str(constraint.get("topologyKey")), "throwaway"
 
 
 def _is_satisfied(term: dict[str, Any], labels: dict[str, str]) -> bool:
-    for expression in iter_mappings(term.get("matchExpressions")):
+    for expression in filter_mappings(term.get("matchExpressions")):
         value = labels.get(str(expression.get("key")))
         is_listed = value in [*map(_to_text, get(expression, "values", default=[]))]
         results = {

@@ -11,10 +11,11 @@ from dataclasses import dataclass
 from typing import Any
 
 from clusterspec.bootstrap.repository.reading import flux
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.planning.deployment import Deployment, name_release
 from clusterspec.bootstrap.throwaway.rewrite import yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.kustomize_patches import NAME_HASH
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.core.text import join_with_and
 from clusterspec.target.inventory.problem import UserError
 
@@ -63,7 +64,7 @@ class ChangeLog:
             f"ConfigMap {obj.namespace}/{source.get('name')}"
             for obj in original.objects
             if str(obj) in self._accept
-            for source in iter_mappings(obj.get("spec", "valuesFrom"))
+            for source in filter_mappings(obj.get("spec", "valuesFrom"))
         }
 
     def is_accepted(self, name: str) -> bool:
@@ -171,7 +172,7 @@ class ChangeLog:
             if is_source or url in str(new) or _SOURCE_KEYS.intersection(path):
                 self.record(name, "refers to the copy instead of the real repository")
             elif path[-1] in REFERENCE_KEYS and isinstance(old, list) and isinstance(new, list):
-                names = [str(entry.get("name")) for entry in iter_mappings(old) if entry not in new]
+                names = [str(entry.get("name")) for entry in filter_mappings(old) if entry not in new]
                 self.record(name, f"does not wait for {join_with_and(names)}")
             elif "requests" not in path and path[1::2] != (
                 "generators",

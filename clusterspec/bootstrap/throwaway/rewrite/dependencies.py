@@ -5,10 +5,11 @@ from collections.abc import Collection, Iterator
 from functools import partial
 from typing import Any, NamedTuple
 
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
 from clusterspec.bootstrap.throwaway.planning.deployment import Deployment
 from clusterspec.bootstrap.throwaway.rewrite.changes import REFERENCE_KEYS
 from clusterspec.bootstrap.throwaway.rewrite.editing import Editor
+from clusterspec.core.jsonobjects import filter_mappings
 
 
 class Dangling(NamedTuple):
@@ -30,7 +31,7 @@ def list_dangling(deployment: Deployment, original: Deployment, gone: Collection
         if not obj.group.endswith("toolkit.fluxcd.io") or str(obj) not in present:
             continue
         for key in REFERENCE_KEYS:
-            for entry in iter_mappings(obj.get("spec", key)):
+            for entry in filter_mappings(obj.get("spec", key)):
                 kind, name = entry.get("kind", obj.kind), str(entry.get("name"))
                 names = {f"{kind} {entry.get('namespace', obj.namespace)}/{name}", f"{kind} {name}"}
                 has_lost_chart = name in gone_releases or f"{obj.namespace}/{obj.name}" in without_charts

@@ -15,11 +15,11 @@ from clusterspec.bootstrap.repository.reading.argo_templates import fill_templat
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES, to_builtin_types
 from clusterspec.bootstrap.repository.reading.paths import is_within, join_path
-from clusterspec.bootstrap.repository.values import Document, RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import Document, RenderedObject, get
 from clusterspec.bootstrap.throwaway.planning.deployment import LEFT_OUT_ANNOTATION, Deployment
 from clusterspec.bootstrap.throwaway.rewrite import kustomize_patches, yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.working_tree import Copy
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 from clusterspec.target.inventory.problem import UserError
 
 Edit = Callable[[dict[str, Any]], object]
@@ -102,7 +102,7 @@ class Editor:
         """Keep an ApplicationSet from generating one Application, by a selector on its generators. Raises UserError."""
         files = self._deployment.repository.files
         template = application_set.get("spec", "template", "metadata", "name")
-        for index, generator in enumerate(iter_mappings(application_set.get("spec", "generators"))):
+        for index, generator in enumerate(filter_mappings(application_set.get("spec", "generators"))):
             labels = defaultdict[bool, list[dict[str, str]]](list)
             for parameters in GeneratorExpander(files.folders, files).parameters([generator]):
                 values = {".".join(map(str, path)): value for path, value in walk_values(parameters)}
@@ -178,7 +178,7 @@ class Editor:
             for key in {"dependencies", "helmCharts"} & manifest.keys():
                 manifest[key] = [
                     entry
-                    for entry in iter_mappings(manifest[key])
+                    for entry in filter_mappings(manifest[key])
                     if (entry.get("name"), entry.get("releaseName", release.release_name))
                     != (release.chart, release.release_name)
                 ]
@@ -248,7 +248,7 @@ class Editor:
 def _drop_source(application: dict[str, Any], source: Source) -> None:
     application["spec"]["sources"] = [
         entry
-        for entry in iter_mappings(application["spec"].get("sources"))
+        for entry in filter_mappings(application["spec"].get("sources"))
         if "ref" in entry
         or any(str(entry.get(key) or "") != source.text(key) for key in ("repoURL", "chart", "path"))
     ]

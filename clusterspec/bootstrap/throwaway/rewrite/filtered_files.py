@@ -11,10 +11,11 @@ from typing import Any
 
 from clusterspec.bootstrap.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.bootstrap.repository.reading.paths import folder_of, join_path
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.rewrite import yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.placeholders import Placeholders
 from clusterspec.bootstrap.throwaway.rewrite.working_tree import Copy
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.core.redaction import names
 from clusterspec.core.text import encode_base64
 
@@ -80,7 +81,7 @@ def _iter_generator_files(copy: Copy, texts: Mapping[str, str]) -> Iterator[tupl
     for name in (name for name in copy.names if posixpath.basename(name) in KUSTOMIZATION_FILE_NAMES):
         for document in yaml_files.parse_if_valid(texts.get(name) or copy.read(name)):
             for field in ("secretGenerator", "configMapGenerator"):
-                for generator in iter_mappings(get(document, field)):
+                for generator in filter_mappings(get(document, field)):
                     for entry in get(generator, "files", default=[]):
                         key, _, path = str(entry).rpartition("=")
                         yield join_path(folder_of(name), path), key or posixpath.basename(path)

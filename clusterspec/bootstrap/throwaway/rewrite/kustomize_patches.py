@@ -7,9 +7,10 @@ from typing import Any, NamedTuple
 
 from clusterspec.bootstrap.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.bootstrap.repository.reading.paths import folder_of, join_path
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
 from clusterspec.bootstrap.throwaway.rewrite import yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.working_tree import Copy
+from clusterspec.core.jsonobjects import filter_mappings
 
 PatchEdit = Callable[[Mapping[str, Any], Any], object]
 """Gets the `target` of a patch and one of its documents, and changes the document in place."""
@@ -80,7 +81,7 @@ def remove_spec_field(copy: Copy, key: str) -> None:
 
     def edit(_target: object, patch: Any) -> None:
         get(patch, "spec", default={}).pop(key, None)
-        for operation in iter_mappings(patch):
+        for operation in filter_mappings(patch):
             if _is_below(operation, ("spec", key)):
                 operation.clear()
                 operation.update(_NO_OPERATION)
@@ -94,9 +95,9 @@ def add_targets(copy: Copy, file: str, kustomization: dict[str, Any]) -> None:
     entries = [{"patch" if "\n" in str(entry) else "path": entry} for entry in strategic_merge_patches]
     entries += get(kustomization, "patches", default=[])
     patches: list[Any] = []
-    for entry in iter_mappings(entries):
+    for entry in filter_mappings(entries):
         text = entry.get("patch") or copy.read(join_path(folder_of(file), str(entry.get("path"))))
-        documents = [] if "target" in entry else [*iter_mappings(yaml_files.parse_if_valid(str(text)))]
+        documents = [] if "target" in entry else filter_mappings(yaml_files.parse_if_valid(str(text)))
         for document in documents:
             target = {"kind": document.get("kind"), "name": get(document, "metadata", "name")}
             if namespace := get(document, "metadata", "namespace"):
@@ -128,7 +129,7 @@ def drop_missing_files(copy: Copy, folder: str) -> list[str]:
         return not absent
 
     for file in (join_path(folder, name) for name in KUSTOMIZATION_FILE_NAMES):
-        for kustomization in iter_mappings(copy.load(file)):
+        for kustomization in filter_mappings(copy.load(file)):
             for key in {"resources", "secretGenerator"} & kustomization.keys():
                 kustomization[key] = [*filter(is_complete, get(kustomization, key, default=[]))]
             if missing:
@@ -160,7 +161,7 @@ def build_patch(obj: RenderedObject, before: Any, after: Any, *, by_namespace: b
 
 def add_last_patches(copy: Copy, file: str, patches: list[dict[str, Any]]) -> None:
     """Add patches as transformers, which Kustomize runs after `patches`, `replicas` and `images`."""
-    for kustomization in iter_mappings(copy.load(file)):
+    for kustomization in filter_mappings(copy.load(file)):
         transformers = list(get(kustomization, "transformers", default=[]))
         for patch in patches:
             metadata = {"name": f"clusterspec-{len(transformers)}"}

@@ -11,8 +11,9 @@ from functools import cache
 from pathlib import Path
 from typing import Any, Literal
 
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.rewrite.yaml_files import iter_nested_mappings
+from clusterspec.core.jsonobjects import filter_mappings
 
 Table = Literal["outside", "unavailable"]
 """A table of `products.toml`: the products that a throwaway cluster must not run, or cannot run."""
@@ -114,7 +115,7 @@ def _explain_main_containers(body: Any) -> str:
 
 def list_containers(containers: Any) -> list[Any]:
     """Return the containers of a pod. Helm values often have a mapping of them instead of a list."""
-    return list(iter_mappings(list(containers.values()) if isinstance(containers, dict) else containers))
+    return filter_mappings(list(containers.values()) if isinstance(containers, dict) else containers)
 
 
 def classify_image(table: Table, container: Any) -> str:
@@ -138,5 +139,5 @@ def is_own_api_server(server: str) -> bool:
 
 
 def _calls_external_webhook(body: Any) -> bool:
-    urls = (get(hook, "clientConfig", "url") for hook in iter_mappings(get(body, "webhooks")))
+    urls = (get(hook, "clientConfig", "url") for hook in filter_mappings(get(body, "webhooks")))
     return any(not is_internal_host(re.sub(r"^\w+://|(:\d+)?(/.*)?$", "", str(url))) for url in urls if url)

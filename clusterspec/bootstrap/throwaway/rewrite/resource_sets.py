@@ -16,9 +16,10 @@ from clusterspec.bootstrap.repository.reading.kustomizations import to_builtin_t
 from clusterspec.bootstrap.repository.reading.programs import ProgramRunner
 from clusterspec.bootstrap.repository.reading.pushed_folders import FOLDER_ANNOTATION
 from clusterspec.bootstrap.repository.reading.resource_sets import GROUP, KIND
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
 from clusterspec.bootstrap.throwaway.rewrite import yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.working_tree import Copy
+from clusterspec.core.jsonobjects import filter_mappings
 
 _FOLDER = "clusterspec-resource-sets"
 _REPLACES = "clusterspec/replaces"
@@ -91,7 +92,7 @@ def _build_replacements(copy: Copy, obj: RenderedObject, steps: list[list[Any]])
     name, folder = f"{obj.name}{_SUFFIX}", f"{_FOLDER}/{obj.namespace}/{obj.name}"
     checks = [
         {key: entry[key] for key in ("apiVersion", "kind", "name", "namespace") if key in entry}
-        for entry in iter_mappings(obj.get("spec", "dependsOn"))
+        for entry in filter_mappings(obj.get("spec", "dependsOn"))
         if entry.get("ready") is True or entry.get("kind") == "CustomResourceDefinition"
     ]
     source: dict[str, Any] = {
@@ -147,7 +148,7 @@ def _redirect_health_checks(copy: Copy, converted: set[tuple[str, str]]) -> None
     for file in [name for name, text in copy.iter_texts() if "healthChecks" in text and KIND in text]:
         documents, has_changed = copy.load(file), False
         for manifest in yaml_files.iter_manifests(documents):
-            for check in iter_mappings(get(manifest, "spec", "healthChecks")):
+            for check in filter_mappings(get(manifest, "spec", "healthChecks")):
                 names = {
                     name for namespace, name in converted if check.get("namespace", namespace) == namespace
                 }

@@ -8,10 +8,10 @@ from collections.abc import Collection, Iterable, Iterator
 from functools import cached_property
 from typing import Any
 
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
+from clusterspec.bootstrap.repository.values import RenderedObject, get
 from clusterspec.bootstrap.throwaway.rewrite import outside, sops, yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.placeholders import CA_NAME, Placeholders
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 
 _SECRET_NAME_PATHS = {
     "BitwardenSecret": ("spec", "secretName"),
@@ -93,7 +93,7 @@ class Replacer:
                 (obj.get("spec", "superuserSecret"), "postgres"),
                 *(
                     (get(role, "passwordSecret"), role.get("name"))
-                    for role in iter_mappings(obj.get("spec", "managed", "roles"))
+                    for role in filter_mappings(obj.get("spec", "managed", "roles"))
                 ),
             ]
             names |= {
@@ -128,7 +128,7 @@ class Replacer:
         keys = (
             *get(manifest, "spec", "encryptedData", default={}),
             *get(template, "data", default={}),
-            *(entry.get("secretKeyName") for entry in iter_mappings(get(manifest, "spec", "map"))),
+            *(entry.get("secretKeyName") for entry in filter_mappings(get(manifest, "spec", "map"))),
         )
         values = {
             str(key): self._placeholders.generate(str(key)) for key in keys or self._expected_keys[name]
@@ -201,7 +201,7 @@ class Replacer:
             value = prescribed[key] if key in prescribed else self._placeholders.generate(key)
             return base64.b64encode(value.encode()).decode()
 
-        for entry in iter_mappings(spec.get("data")):
+        for entry in filter_mappings(spec.get("data")):
             reference, key = get(entry, "remoteRef", default={}), str(entry.get("secretKey"))
             field, value = str(reference.get("property") or ""), choose_value(reference, key)
             yield reference, field, self._placeholders.generate(key) if value is None and not field else value
@@ -210,7 +210,7 @@ class Replacer:
             *self._expected_keys[name],
             *_KEYS_BY_TYPE.get(str(template.get("type")), ()),
         }
-        for entry in iter_mappings(spec.get("dataFrom")):
+        for entry in filter_mappings(spec.get("dataFrom")):
             if reference := get(entry, "extract", default={}):
                 prefix = _find_added_prefix(entry)
                 keys = sorted(key for key in {*prescribed, *inferred} if key.startswith(prefix))

@@ -7,7 +7,7 @@ from typing import Any
 
 from clusterspec.bootstrap.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.bootstrap.repository.reading.paths import folder_of, join_path
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.rewrite import filtered_files, yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.placeholders import Placeholders
 from clusterspec.bootstrap.throwaway.rewrite.working_tree import (
@@ -17,6 +17,7 @@ from clusterspec.bootstrap.throwaway.rewrite.working_tree import (
     Copy,
     describe_access,
 )
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.core.text import decode_base64, encode_base64
 
 _ENCRYPTED = re.compile(r"ENC\[AES256_GCM,data:[^\]]*?,type:(\w+)\]")  # captures the type of the value
@@ -82,7 +83,7 @@ def _replace_in_file(name: str, text: str, placeholders: Placeholders) -> str:
             lambda match: match[1] + match[2] + choose_value(match[1], match[1]).replace("\n", "\\n"),
             _METADATA_LINES.sub("", text),
         )
-    for document in iter_mappings(documents):
+    for document in filter_mappings(documents):
         document.pop("sops", None)
     has_only_data_key = text.lstrip().startswith("{") and list(documents[0]) == ["data"]
     if has_only_data_key and isinstance(documents[0]["data"], str) and not name.lower().endswith(".json"):
@@ -133,7 +134,7 @@ def set_secret_values(secret: dict[str, Any], values: Mapping[str, str]) -> None
 def _inline_ksops_generators(copy: Copy) -> None:
     """Replace KSOPS generators by Kustomize's own fields, because Argo CD has no plugin to run."""
     for name in [name for name in copy.names if posixpath.basename(name) in KUSTOMIZATION_FILE_NAMES]:
-        for kustomization in iter_mappings(copy.load(name) if "generators" in copy.read(name) else []):
+        for kustomization in filter_mappings(copy.load(name) if "generators" in copy.read(name) else []):
             entries = get(kustomization, "generators", default=[])
             kept: list[str] = []
             for entry in entries:
@@ -149,7 +150,7 @@ def _inline_ksops_generators(copy: Copy) -> None:
 
 
 def _inline_generator(kustomization: dict[str, Any], generator: Mapping[str, Any]) -> None:
-    secrets = [_build_secret_generator(entry) for entry in iter_mappings(generator.get("secretFrom"))]
+    secrets = [_build_secret_generator(entry) for entry in filter_mappings(generator.get("secretFrom"))]
     for key, additions in (("resources", get(generator, "files", default=[])), ("secretGenerator", secrets)):
         if additions:
             kustomization[key] = [*get(kustomization, key, default=[]), *additions]

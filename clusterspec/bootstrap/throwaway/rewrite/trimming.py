@@ -12,8 +12,9 @@ from collections.abc import Collection, Iterator
 from dataclasses import dataclass
 from typing import Any
 
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.rewrite import outside, secret_stores, yaml_files
+from clusterspec.core.jsonobjects import filter_mappings
 
 LEFT_OUT_HOST = "left-out.invalid"
 LEFT_OUT_URL = f"http://{LEFT_OUT_HOST}/"
@@ -135,12 +136,12 @@ class Trimmer:
 
     def _trim_senders(self, mapping: dict[str, Any]) -> Iterator[str]:
         for key in [key for key in _SENDING_KEYS if _is_set(mapping.get(key))]:
-            entries = [mapping[key]] if isinstance(mapping[key], dict) else iter_mappings(mapping[key])
+            entries = [mapping[key]] if isinstance(mapping[key], dict) else filter_mappings(mapping[key])
             urls = [entry.get("url") or entry.get("endpointURL") for entry in entries]
             if not urls or any(url is None or self._is_external(url) for url in urls):
                 del mapping[key]
                 yield _SENDING_KEYS[key]
-        for receiver in iter_mappings(mapping.get("receivers")):
+        for receiver in filter_mappings(mapping.get("receivers")):
             for key in [key for key in receiver if key.endswith("_configs")]:
                 del receiver[key]
                 yield "alert receiver"
@@ -211,7 +212,7 @@ def list_embedded(value: Any) -> list[dict[str, Any]]:
     candidates = yaml_files.parse_if_valid(value) if is_text else [value]
     return [
         body
-        for body in iter_mappings(candidates)
+        for body in filter_mappings(candidates)
         if {"apiVersion", "kind"} <= body.keys() and {"metadata", "spec"} & body.keys()
     ]
 
@@ -312,7 +313,7 @@ def _trim_sidecars(mapping: dict[str, Any]) -> Iterator[str]:
             containers = mapping[key]
             if isinstance(containers, dict):
                 mapping[key] = {name: other for name, other in containers.items() if other is not container}
-                for other in iter_mappings([*mapping[key].values()]):
+                for other in filter_mappings([*mapping[key].values()]):
                     _drop_dependencies(other, containers.keys() - mapping[key].keys())
             else:
                 mapping[key] = [other for other in containers if other is not container]

@@ -8,12 +8,13 @@ from collections import defaultdict
 from collections.abc import Collection
 from typing import Any
 
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.planning.deployment import Deployment, read_deployment
 from clusterspec.bootstrap.throwaway.rewrite import secret_stores, sops
 from clusterspec.bootstrap.throwaway.rewrite.editing import mark_left_out
 from clusterspec.bootstrap.throwaway.rewrite.placeholders import Placeholders
 from clusterspec.bootstrap.throwaway.rewrite.working_tree import Copy
+from clusterspec.core.jsonobjects import filter_mappings
 
 _FILE = "clusterspec-variables.yaml"
 _FIELD = re.compile(r"\{\{-? *\.(\w+) *-?\}\}")
@@ -31,7 +32,7 @@ def read_with_variables(copy: Copy, root: str | None, placeholders: Placeholders
     sources = {
         str(source.get("name"))
         for kustomization in deployment.cluster.kustomizations
-        for source in iter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom"))
+        for source in filter_mappings(kustomization.object.get("spec", "postBuild", "substituteFrom"))
         if source.get("kind") == "Secret"
     } - {obj.name for obj in deployment.repository.written if obj.kind == "Secret"}
     creators = {secret_stores.name_created_secret(obj): obj.body for obj in deployment.objects}
@@ -54,7 +55,7 @@ def _choose_values(
     """Return the data of a Secret, and prescribe the values from which its creator makes it."""
     spec = get(creator, "spec", "externalSecretSpec") or get(creator, "spec")
     templates = {key: str(text) for key, text in get(spec, "target", "template", "data", default={}).items()}
-    listed = [str(entry.get("secretKey")) for entry in iter_mappings(get(spec, "data"))]
+    listed = [str(entry.get("secretKey")) for entry in filter_mappings(get(spec, "data"))]
     listed += get(spec, "encryptedData", default={})
     keys = listed if listed and not get(spec, "dataFrom") else [*listed, *sorted(used)]
     fields = {} if templates else {key: placeholders.generate(key) for key in keys}

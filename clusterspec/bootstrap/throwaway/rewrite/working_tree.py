@@ -15,10 +15,11 @@ from clusterspec.bootstrap.repository.reading import files, limits
 from clusterspec.bootstrap.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES
 from clusterspec.bootstrap.repository.reading.paths import folder_of
 from clusterspec.bootstrap.repository.reading.programs import RenderOutput
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
 from clusterspec.bootstrap.throwaway.rewrite import git_filters, yaml_files
 from clusterspec.bootstrap.throwaway.rewrite.placeholders import generate_private_key
 from clusterspec.core import userfiles
+from clusterspec.core.jsonobjects import filter_mappings
 from clusterspec.target.inventory.problem import UserError
 
 AGE_KEY = re.compile(r"AGE-SECRET-KEY-(PQ-)?1[0-9A-Z]{58,}")
@@ -216,7 +217,7 @@ def _find_secret_key(checkout: Path, name: str) -> str:
         kustomizations = (checkout / folder / file for file in KUSTOMIZATION_FILE_NAMES)
         texts = (_read_text(file) or "" for file in kustomizations if file.is_file())
         for document in (document for text in texts for document in yaml_files.parse_if_valid(text)):
-            for generator in iter_mappings(get(document, "secretGenerator")):
+            for generator in filter_mappings(get(document, "secretGenerator")):
                 for entry in (*get(generator, "files", default=[]), *get(generator, "envs", default=[])):
                     key, _, path = str(entry).rpartition("=")
                     if os.path.normpath(folder / path) == name:
@@ -256,7 +257,7 @@ def _describe_document(document: Any) -> str:
         for context in get(document, "contexts", default={}).values()
     ):
         return "a talosconfig"
-    users = iter_mappings(get(document, "users"))
+    users = filter_mappings(get(document, "users"))
     is_config = get(document, "kind") == "Config" or get(document, "clusters") is not None
     if is_config and any(isinstance(user.get("user"), dict) for user in users):
         return "a kubeconfig"

@@ -17,7 +17,7 @@ from clusterspec.bootstrap.throwaway.verdicts.containers import Container, Uptim
 from clusterspec.bootstrap.throwaway.verdicts.states import Observation, State
 from clusterspec.core.durations import extract_seconds
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, get_string
 from clusterspec.core.kube import flux
 from clusterspec.core.kube.conditions import get_condition
 from clusterspec.core.kube.pods import list_container_statuses
@@ -188,7 +188,7 @@ class ProgressTracker:
             failing = self.last_ready - self._first_seen[state.ref] + INSPECTION_SECONDS
             return self.last_ready + min(failing, _QUEUE_BACKOFF_SECONDS)
         if resource.ready.get("status") == "Unknown" and not state.awaits:
-            timeout = extract_seconds(flux.get_string(state.item, "spec", "timeout"))
+            timeout = extract_seconds(get_string(state.item, "spec", "timeout"))
             return self.last_progress + (timeout or _HELM_TIMEOUT_SECONDS)
         return -math.inf
 

@@ -9,7 +9,7 @@ from clusterspec.check.health.operators import conditions
 from clusterspec.check.health.operators.suspensions import is_suspended
 from clusterspec.check.health.snapshots.files import snapshot_from_objects
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
+from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, get_string
 from clusterspec.core.kube import argocd, flux
 from clusterspec.core.kube.application_sets import is_generated_by
 from clusterspec.core.kube.conditions import get_condition, is_observed, list_conditions
@@ -252,7 +252,7 @@ def keep_failures(earlier: Observation, later: Observation) -> Observation:
 
 def is_request_open(item: JsonObject) -> bool:
     """Return whether Flux has not finished the reconciliation that was last requested."""
-    return flux.get_string(item, "metadata", "annotations", REQUESTED_AT) not in {
+    return get_string(item, "metadata", "annotations", REQUESTED_AT) not in {
         "",
         flux.Resource(item).last_request,
     }
@@ -261,7 +261,7 @@ def is_request_open(item: JsonObject) -> bool:
 def _explain_application(item: JsonObject) -> tuple[str, str, Blame]:
     application = argocd.Application(item)
     operation, (stage, why) = application.operation, application.stage(lags=False)
-    sync, health = (flux.get_string(item, "status", key, "status") or "Unknown" for key in ("sync", "health"))
+    sync, health = (get_string(item, "status", key, "status") or "Unknown" for key in ("sync", "health"))
     if stage == "applied" and health in {"Healthy", "Suspended"}:
         return "", "", Blame.WAITING
     failed_tasks = (

@@ -14,7 +14,7 @@ from clusterspec.bootstrap.throwaway.verdicts.containers import Uptime
 from clusterspec.bootstrap.throwaway.verdicts.progress import INSPECTION_SECONDS, ProgressTracker
 from clusterspec.bootstrap.throwaway.verdicts.states import Blame, Observation, State
 from clusterspec.core.findings.ref import Ref
-from clusterspec.core.jsonobjects import get_mapping
+from clusterspec.core.jsonobjects import get_mapping, get_string
 from clusterspec.core.kube import argocd, flux
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.outcomes import CannotObserve
@@ -184,7 +184,7 @@ def _explain_permanent_failure(state: State) -> str:
 
 def needs_manual_sync(state: State) -> bool:
     """Return whether an object is an Application that is out of sync, and has no automated sync."""
-    is_out_of_sync = flux.get_string(state.item, "status", "sync", "status") == "OutOfSync"
+    is_out_of_sync = get_string(state.item, "status", "sync", "status") == "OutOfSync"
     is_manual = state.ref.kind == "Application" and not argocd.Application(state.item).is_automated
     return is_out_of_sync and is_manual
 

@@ -9,10 +9,9 @@ from clusterspec.check.health.snapshot import Snapshot
 from clusterspec.check.health.workloads import history, pod_revisions
 from clusterspec.check.health.workloads.history import Rollout
 from clusterspec.core.findings.finding import Finding
-from clusterspec.core.jsonobjects import JsonObject, filter_mappings, mapping_or_empty
+from clusterspec.core.jsonobjects import JsonObject, filter_mappings, get_string, mapping_or_empty
 from clusterspec.core.kube import argocd
 from clusterspec.core.kube.conditions import get_condition
-from clusterspec.core.kube.flux import get_string
 from clusterspec.core.kube.rollouts import RolloutStatus
 
 _AFTER_SECONDS = 900

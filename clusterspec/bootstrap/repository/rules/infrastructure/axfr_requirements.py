@@ -10,8 +10,8 @@ from clusterspec.bootstrap.repository.analysis import known_charts, pod_template
 from clusterspec.bootstrap.repository.analysis.powerdns import Server
 from clusterspec.bootstrap.repository.decision import Decision, Violation
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import FileLocation, iter_mappings
-from clusterspec.core.jsonobjects import mapping_or_empty, walk_values
+from clusterspec.bootstrap.repository.values import FileLocation
+from clusterspec.core.jsonobjects import filter_mappings, mapping_or_empty, walk_values
 
 SYSCTL = "net.ipv4.tcp_mtu_probing"
 DENYLIST = "io.cilium.proxy.denylist"
@@ -35,7 +35,7 @@ def _check_sysctl(server: Server) -> Iterator[Violation]:
     sysctls, place = _get_pod_setting(
         server, ("spec", "securityContext", "sysctls"), "podSecurityContext", "sysctls"
     )
-    values = {str(sysctl.get("value")) for sysctl in iter_mappings(sysctls) if sysctl.get("name") == SYSCTL}
+    values = {str(sysctl.get("value")) for sysctl in filter_mappings(sysctls) if sysctl.get("name") == SYSCTL}
     if values != {"1"}:
         yield Violation(
             place, server.said, f"its pods do not set the sysctl {SYSCTL}", f"the sysctl {SYSCTL} = 1"

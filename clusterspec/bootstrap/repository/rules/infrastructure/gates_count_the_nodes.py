@@ -9,7 +9,8 @@ from collections.abc import Iterator
 from clusterspec.bootstrap.repository.analysis import layers
 from clusterspec.bootstrap.repository.decision import Decision, Undetermined, Violation
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import Expression, FileLocation, get, iter_mappings
+from clusterspec.bootstrap.repository.values import Expression, FileLocation, get
+from clusterspec.core.jsonobjects import filter_mappings
 
 COUNT = re.compile(r"get\s+nodes?\b.*?(?:-eq|-ge|==|=)\s*[\"']?(\d+)\b")
 CONTROLLERS = re.compile(r"(control|master).*count|num_(control|master)")
@@ -49,7 +50,7 @@ def _count_configured_nodes(repo: Repository) -> int | None:
         if counts:
             return sum(counts.values())
     for document in repo.documents:
-        if get(document.body, "clusterName") and (nodes := list(iter_mappings(get(document.body, "nodes")))):
+        if get(document.body, "clusterName") and (nodes := filter_mappings(get(document.body, "nodes"))):
             return len(nodes)
     return None
 

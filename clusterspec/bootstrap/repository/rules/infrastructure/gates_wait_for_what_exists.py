@@ -15,8 +15,8 @@ from clusterspec.bootstrap.repository.reading.hcl import all_blocks
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.reading.shell import Command, Script
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import get, iter_mappings
-from clusterspec.core.jsonobjects import walk_strings, walk_values
+from clusterspec.bootstrap.repository.values import get
+from clusterspec.core.jsonobjects import filter_mappings, walk_strings, walk_values
 
 BUILTIN = {"default", "flux-system", "kube-node-lease", "kube-public", "kube-system"}
 """Namespaces that exist without a manifest."""
@@ -85,7 +85,7 @@ def _list_namespaces(repo: Repository) -> set[str]:
             namespaces |= {str(get(metadata.body, "name")) for metadata in block.inner("metadata")}
     for document in repo.documents:
         namespaces |= {
-            str(release.get("namespace")) for release in iter_mappings(get(document.body, "releases"))
+            str(release.get("namespace")) for release in filter_mappings(get(document.body, "releases"))
         }
     return namespaces
 

@@ -6,7 +6,8 @@ from collections.abc import Iterator
 from clusterspec.bootstrap.repository.analysis import known_charts
 from clusterspec.bootstrap.repository.decision import Decision, Violation
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import get, iter_mappings
+from clusterspec.bootstrap.repository.values import get
+from clusterspec.core.jsonobjects import filter_mappings
 
 CHARTS = re.compile(r"^(?:longhorn|openebs|localpv-provisioner|mayastor|rook-ceph|rook-ceph-cluster)$")
 PROVISIONERS = re.compile(r"longhorn\.io|openebs\.io|^rook-ceph\.")
@@ -28,7 +29,7 @@ def check(repo: Repository) -> Iterator[Violation]:
         if "crd" in document.file.rpartition("/")[2].lower():
             continue  # A helmfile that only extracts CRDs from the charts.
         for key in ("dependencies", "releases"):
-            for number, entry in enumerate(iter_mappings(get(document.body, key))):
+            for number, entry in enumerate(filter_mappings(get(document.body, key))):
                 name = known_charts.base_name(str(entry.get("chart") or entry.get("name") or ""))
                 if CHARTS.match(name) and (entry.get("chart") or entry.get("repository")):
                     yield Violation(

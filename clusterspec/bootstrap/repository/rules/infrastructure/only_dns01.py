@@ -4,8 +4,8 @@ from collections.abc import Iterator
 
 from clusterspec.bootstrap.repository.decision import Decision, Violation
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import RenderedObject, iter_mappings
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.bootstrap.repository.values import RenderedObject
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 
 SATISFIES = "a dns01 solver"
 ISSUERS = {"ClusterIssuer", "Issuer"}
@@ -14,7 +14,7 @@ ISSUERS = {"ClusterIssuer", "Issuer"}
 def check(repo: Repository) -> Iterator[Violation]:
     """Report http01 solvers in issuers and Helm values, and ACME issuers without a solver."""
     for issuer in _find_acme_issuers(repo):
-        solvers = list(iter_mappings(issuer.get("spec", "acme", "solvers", default=[])))
+        solvers = filter_mappings(issuer.get("spec", "acme", "solvers", default=[]))
         for number, solver in enumerate(solvers):
             if "http01" in solver:
                 place = issuer.at("spec", "acme", "solvers", number, "http01")

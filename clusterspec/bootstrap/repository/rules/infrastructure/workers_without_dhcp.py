@@ -7,8 +7,8 @@ from pathlib import PurePosixPath
 from clusterspec.bootstrap.repository.analysis import layers, machines
 from clusterspec.bootstrap.repository.decision import Decision, Violation
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import FileLocation, iter_mappings
-from clusterspec.core.jsonobjects import walk_values
+from clusterspec.bootstrap.repository.values import FileLocation
+from clusterspec.core.jsonobjects import filter_mappings, walk_values
 
 DHCP = re.compile(r"\bdhcp\s*[=:]\s*(true|false)\b")
 STATIC = re.compile(r"\baddresses?\s*=|linkName\s*=")
@@ -19,7 +19,7 @@ def check(repo: Repository) -> Iterator[Violation]:
     """Report interfaces and Terraform modules that set a static address but leave DHCP enabled."""
     for locate, path, value in machines.find_config_values(repo):
         interfaces = path[-1:] in {("interfaces",), ("networkInterfaces",)}
-        for number, interface in enumerate(iter_mappings(value) if interfaces else ()):
+        for number, interface in enumerate(filter_mappings(value) if interfaces else ()):
             if interface.get("addresses") and interface.get("dhcp") is True:
                 name = str(interface.get("interface") or interface.get("deviceSelector") or number)
                 yield Violation(

@@ -8,7 +8,8 @@ from clusterspec.bootstrap.repository.reading.flux import Cluster
 from clusterspec.bootstrap.repository.repository import Repository
 from clusterspec.bootstrap.repository.simulation.simulation import simulate_cluster
 from clusterspec.bootstrap.repository.simulation.steps import Link
-from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject, iter_mappings
+from clusterspec.bootstrap.repository.values import FileLocation, RenderedObject
+from clusterspec.core.jsonobjects import filter_mappings
 
 WITH_DEPENDENCIES = {"HelmRelease": "helm.toolkit.fluxcd.io", "Terraform": "infra.contrib.fluxcd.io"}
 """Kinds other than Kustomization that have ``spec.dependsOn``, with their API groups."""
@@ -73,7 +74,7 @@ def _check_kind(repo: Repository, cluster: Cluster, kind: str) -> Iterator[Viola
 
 
 def _dependencies(obj: RenderedObject) -> Iterator[tuple[Key, FileLocation]]:
-    for number, dependency in enumerate(iter_mappings(obj.get("spec", "dependsOn", default=[]))):
+    for number, dependency in enumerate(filter_mappings(obj.get("spec", "dependsOn", default=[]))):
         key = str(dependency.get("namespace") or obj.namespace), str(dependency.get("name", ""))
         if "${" not in "".join(key):
             yield key, obj.at("spec", "dependsOn", number)

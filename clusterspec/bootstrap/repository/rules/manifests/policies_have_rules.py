@@ -5,7 +5,7 @@ from collections.abc import Iterator
 from clusterspec.bootstrap.repository.analysis import parked
 from clusterspec.bootstrap.repository.decision import Decision, Violation, build_kind_pattern
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import iter_mappings
+from clusterspec.core.jsonobjects import filter_mappings
 
 _CILIUM_RULES = (
     ("ingress", "ingressDeny", "egress", "egressDeny"),
@@ -28,7 +28,7 @@ def check(repo: Repository) -> Iterator[Violation]:
             continue
         fields, expected = requirement
         paths: list[tuple[str | int, ...]] = [
-            ("specs", number) for number, _ in enumerate(iter_mappings(policy.get("specs")))
+            ("specs", number) for number, _ in enumerate(filter_mappings(policy.get("specs")))
         ]
         if "spec" in policy.body or not paths:
             paths.append(("spec",))

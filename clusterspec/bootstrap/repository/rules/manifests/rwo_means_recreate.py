@@ -16,8 +16,8 @@ from clusterspec.bootstrap.repository.reading.charts import CHART_FILE
 from clusterspec.bootstrap.repository.reading.helm import HelmRelease
 from clusterspec.bootstrap.repository.reading.paths import file_name_of, folder_of, join_path
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import RenderedObject, get, iter_mappings
-from clusterspec.core.jsonobjects import mapping_or_empty, walk_values
+from clusterspec.bootstrap.repository.values import RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings, mapping_or_empty, walk_values
 
 SATISFIES = "strategy Recreate"
 _HABIT = "rolling updates"
@@ -128,7 +128,7 @@ def _check_deployment(
     ):
         return
     path = (*(pod_templates.find_template_path(workload) or ()), "spec", "volumes")
-    for volume in iter_mappings(workload.get(*path, default=[])):
+    for volume in filter_mappings(workload.get(*path, default=[])):
         name = get(volume, "persistentVolumeClaim", "claimName")
         if not name:
             continue

@@ -27,15 +27,8 @@ from clusterspec.bootstrap.repository.reading.helm import HelmRelease, ValuesLay
 from clusterspec.bootstrap.repository.reading.kustomizations import KUSTOMIZATION_FILE_NAMES as KUSTOMIZATIONS
 from clusterspec.bootstrap.repository.reading.paths import NOT_APPLIED_PATH, file_name_of
 from clusterspec.bootstrap.repository.repository import Repository
-from clusterspec.bootstrap.repository.values import (
-    Expression,
-    FileLocation,
-    Map,
-    RenderedObject,
-    get,
-    iter_mappings,
-)
-from clusterspec.core.jsonobjects import mapping_or_empty, walk_values
+from clusterspec.bootstrap.repository.values import Expression, FileLocation, Map, RenderedObject, get
+from clusterspec.core.jsonobjects import filter_mappings, mapping_or_empty, walk_values
 from clusterspec.core.redaction import names
 from clusterspec.core.text import decode_base64_strictly
 from clusterspec.probes.secret_stores.forms import SECRET_IN_URL, find_captures, holds_secret
@@ -179,7 +172,7 @@ def _build_generated_secrets(repo: Repository) -> Iterator[RenderedObject]:
     for document in repo.documents:
         if document.file in rendered:
             continue
-        for generator in iter_mappings(get(document.body, "secretGenerator")):
+        for generator in filter_mappings(get(document.body, "secretGenerator")):
             body = Map()
             literals = (str(literal).partition("=") for literal in get(generator, "literals", default=[]))
             body["stringData"] = {key: value for key, _, value in literals}
