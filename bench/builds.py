@@ -47,7 +47,7 @@ def measure(args: argparse.Namespace) -> Iterator[Mapping[str, float]]:
             phases = read(provider.state / "phases.jsonl")
             build = json.loads((provider.state / "builds.jsonl").read_text().splitlines()[-1])
             ready = next(phase.started + phase.seconds for phase in phases if phase.unit == nodes.UNIT.name)
-            hold = provider.inventory.patience["node_ready"].hold
+            hold = provider.inventory.timeouts["node_ready"].hold
             five_node_seconds = ready - min(phase.started for phase in phases) - hold
             figures = {"five nodes Ready from nothing, s": five_node_seconds}
             if single_node_seconds:

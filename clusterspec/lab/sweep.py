@@ -38,12 +38,12 @@ def remove_lab(lab: str) -> None:
     for removal in [subprocess.Popen(command, stderr=subprocess.DEVNULL) for command in commands]:
         removal.wait()
     for folder in (LABS_DIR / "persistent" / lab / WORKSPACE, LABS_DIR / lab):
-        shutil.rmtree(folder, ignore_errors=False, onerror=_ignore_missing)
+        shutil.rmtree(folder, onexc=_ignore_missing)
 
 
-def _ignore_missing(_function: object, _path: str, error: tuple[object, BaseException, object]) -> None:
-    if not isinstance(error[1], FileNotFoundError):
-        raise error[1]
+def _ignore_missing(_function: object, _path: str, error: BaseException) -> None:
+    if not isinstance(error, FileNotFoundError):
+        raise error
 
 
 def _ancestors() -> set[int]:

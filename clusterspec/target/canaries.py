@@ -74,8 +74,11 @@ def _format_record_name(scenario: str) -> str:
 
 def _parse_config_map(config_map: JsonObject) -> CanaryRecord:
     source = Path(f"ConfigMap default/{config_map['metadata']['name']}")
-    embedded = replace(FORMAT, load=lambda _source: json.loads(get_mapping(config_map, "data")[_DATA_KEY]))
-    return embedded.read(source, decode_record)
+
+    def load(_source: Path) -> object:
+        return json.loads(get_mapping(config_map, "data")[_DATA_KEY])
+
+    return replace(FORMAT, load=load).read(source, decode_record)
 
 
 def _try_read(read_copy: Callable[[], CanaryRecord | None]) -> CanaryRecord | Unreadable | None:

@@ -81,9 +81,11 @@ def list_leftovers(rebuild: Rebuild, variables: Variables = None) -> list[str]:
 
 
 def _run(command: Sequence[str], rebuild: Rebuild, variables: Variables) -> subprocess.CompletedProcess[str]:
-    is_fixed = variables is None or isinstance(variables, Mapping)
+    scope = (
+        nullcontext(variables) if variables is None or isinstance(variables, Mapping) else variables(command)
+    )
     try:
-        with nullcontext(variables) if is_fixed else variables(command) as environment:
+        with scope as environment:
             return subprocess.run(
                 command,
                 cwd=rebuild.root,

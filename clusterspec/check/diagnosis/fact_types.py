@@ -63,7 +63,7 @@ def find_class(name: str, fields: frozenset[str]) -> type | None:
     return others[0] if len(others) == 1 else None
 
 
-def list_stored_fields(kind: type) -> frozenset[str]:
+def list_stored_fields(kind: type[object]) -> frozenset[str]:
     """Return the fields that `facts.encode` stores for a class."""
     if issubclass(kind, Enum):
         return frozenset({"value"})
@@ -82,7 +82,7 @@ def is_required(field: dataclasses.Field[object]) -> bool:
 def _iter_classes(name: str) -> Iterator[type]:
     """Yield the decodable classes with this name, first those that need no import."""
     for module in sorted(_index_classes().get(name, ()), key=lambda module: module not in sys.modules):
-        kind = getattr(importlib.import_module(module), name)
+        kind: type[object] = getattr(importlib.import_module(module), name)
         if dataclasses.is_dataclass(kind) or issubclass(kind, Enum | tuple | CannotObserve):
             yield kind
 

@@ -74,7 +74,7 @@ def _parse_labels(text: str) -> dict[str, str]:
     pairs = text.replace(",", " ").split()
     if not all(re.fullmatch(r"[\w./-]+=[\w.-]*", pair) for pair in pairs):
         raise ValueError(f'write labels as "KEY=VALUE,KEY=VALUE", not "{text}"')
-    return dict(pair.partition("=")[::2] for pair in pairs)
+    return {key: value for key, _, value in (pair.partition("=") for pair in pairs)}
 
 
 def _parse_host(text: str) -> str:

@@ -95,7 +95,10 @@ def list_decodings(response: Response, wanted: str) -> Iterator[str]:
     declared = [_BROWSER_CODECS.get(codec, codec) for codec in _list_declared_codecs(response)]
     candidates = dict.fromkeys((*declared, json.detect_encoding(body), "utf-8"))
     yield from (body.decode(codec, "replace") for codec in candidates)
-    if not wanted.isascii() and not any(_is_valid(body, codec) for codec in candidates):
+    if any(_is_valid(body, codec) for codec in candidates):
+        return
+    yield body.decode("cp1252", "replace")  # A browser's default.
+    if not wanted.isascii():
         raise LimitExceeded(because="its body is neither UTF-8 nor in an encoding that it declares")
 
 

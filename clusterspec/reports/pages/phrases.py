@@ -37,7 +37,18 @@ _TIMEOUT_IN_ERROR = re.compile(
 _SECONDS = re.compile(r"\d+(?:\.\d+)?s")
 _REDACTED = "[redacted"
 _ROLES = {"worker": "worker", "controlplane": "control-plane node"}
-_ORDINALS = ("first", "second", "third", "fourth", "fifth", "sixth", "seventh", "eighth", "ninth", "tenth")
+_ORDINALS: tuple[str, ...] = (
+    "first",
+    "second",
+    "third",
+    "fourth",
+    "fifth",
+    "sixth",
+    "seventh",
+    "eighth",
+    "ninth",
+    "tenth",
+)
 _MAX_LIST_ITEMS = 12
 """Maximum list length in a step. The page header lists all nodes and planned websites."""
 

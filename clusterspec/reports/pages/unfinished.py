@@ -89,7 +89,7 @@ class Group:
         if red:
             return min(red, key=_STATES.index)
         if self.decided < len(self.rows):
-            return WAITING if counts.keys() == {WAITING} else RUNNING
+            return WAITING if set(counts) == {WAITING} else RUNNING
         return next(iter(counts))
 
 

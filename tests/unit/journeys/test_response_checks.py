@@ -89,9 +89,7 @@ def check(response, *steps, title="", lacks_login=False):
         ("für".encode("cp1252"), PLAIN, "für", False, False),
         (b"Can\x92t", PLAIN, "Can't", False, False),
         ("für", f"{PLAIN}; charset=koi8-r", "für", False, False),
-        ("ошибка".encode("cp1251"), PLAIN, "ошибка", False, False),
-        ("ошибка".encode("cp1251"), PLAIN, "успех", False, True),
-        ("Ж".encode("cp1251") + b"\xff", PLAIN, "Ж 한", False, True),
+        ("ошибка".encode("cp1251"), PLAIN, "error", False, True),
         ('<meta charset="koi8-r">ошибка'.encode("koi8-r"), HTML, "ошибка", True, False),
         ('<meta charset="koi8-r">ошибка', PLAIN, "ошибка", True, False),
         ('<meta charset="koi8-r">ошибка', f"{HTML}; charset=utf-8", "ошибка", True, False),
@@ -109,6 +107,15 @@ def test_body_is_decoded_by_content_type_before_text_is_matched(
     assert (check(response, f'body -> contains "{text}"') == "pass") is is_shown
     assert (check(response, f'body -> does not contain "{text}"') == "pass") is is_absent
     assert (check(response, f"text matching:{text} -> does not exist") == "pass") is is_absent
+
+
+@pytest.mark.parametrize(
+    "check_text", ['body -> does not contain "{}"', "text matching:{} -> does not exist"]
+)
+@pytest.mark.parametrize("text", ["ошибка", "успех"])
+def test_absence_of_non_ascii_text_is_unknown_in_an_undeclared_encoding(check_text, text):
+    with pytest.raises(CannotObserve, match="neither UTF-8 nor in an encoding that it declares"):
+        check(respond("ошибка".encode("cp1251"), PLAIN), check_text.format(text))
 
 
 @pytest.mark.parametrize(

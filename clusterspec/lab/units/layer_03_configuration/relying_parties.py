@@ -39,7 +39,7 @@ def build_flux_variables(lab: Lab) -> dict[str, str]:
             # The URL at which a login starts ends with the application's name for the provider.
             "provider": party.login_start.rpartition("/")[2].removeprefix("oidc-"),
             "scopes": ",".join(scope for scope in party.scopes if scope != "openid"),
-            "username_claim": party.username_claim,
+            "username_claim": party.username_claim or "",
         }.items()
     }
 

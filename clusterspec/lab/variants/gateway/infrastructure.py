@@ -63,6 +63,12 @@ _UNCHANGED = (
     *(kubelet, kube_proxy, pod_networks, cni, nodes, coredns),
     *(public_resolver, acme, alert_receiver, chart_repository, git_server, repository, flux_definitions),
 )
+
+
+def _install_flux(lab: Lab) -> None:
+    flux.install(lab, settings(lab))
+
+
 UNITS: tuple[Unit[Lab], ...] = (
     *(module.UNIT for module in _UNCHANGED),
     replace(network_segments.UNIT, needs=("operator_identity",)),
@@ -74,6 +80,6 @@ UNITS: tuple[Unit[Lab], ...] = (
             *("nodes", "coredns", "chart_repository", "acme", "repository"),
             *("flux_definitions", "gateway_definitions", "passwords"),
         ),
-        start=lambda lab: flux.install(lab, settings(lab)),
+        start=_install_flux,
     ),
 )

@@ -31,7 +31,7 @@ from tests.architecture.code import ROOT
 
 LAB = ROOT / "inventories/lab.toml"
 CHOSEN = (
-    *("cluster.context", "cluster.planned", "gitops.url", "patience", "capabilities", "nightly"),
+    *("cluster.context", "cluster.planned", "gitops.url", "timeouts", "capabilities", "nightly"),
     *("alerts.test_receiver", "alerts.inbox", "cluster.conventions", "out_of_reach"),
 )
 """What the owner chooses, and no cluster shows."""

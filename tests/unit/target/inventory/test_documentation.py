@@ -19,12 +19,11 @@ def timeouts_used_in(*packages: str) -> set[str]:
 def test_required_timeout_names_match_the_timeouts_that_steps_use() -> None:
     assert timeouts_used_in(
         "steps",
-        "fixtures",
         *(f"clusterspec/{name}" for name in ("journeys", "runner", "target/resources", "lab/faults")),
     ) == {*access.TIMEOUT_NAMES}
 
 
 def test_lab_inventory_defines_every_bootstrap_timeout() -> None:
-    used = timeouts_used_in("clusterspec/lab/units")
+    used = timeouts_used_in("clusterspec/lab/units", "fixtures")
     assert used
     assert used - set(tomllib.loads((INVENTORIES / "lab.toml").read_text())["timeouts"]) == set()

@@ -47,8 +47,6 @@ FORMS = {
     "tar of YAML": lambda items: tarred(one_file_each(items, as_yaml), "").rstrip(b"\0"),
     "tar.gz": lambda items: tarred(one_file_each(items)),
     "tar.gz of one file": lambda items: tarred({"all": as_json(backwards(items))}),
-    "zip": lambda items: zipped(one_file_each(items)),
-    "zip in a tar": lambda items: tarred({"inner": zipped(one_file_each(items))}, "").rstrip(b"\0"),
     "our own": lambda items: json.dumps(health.to_json(health.snapshot_from_objects(items[::-1]))).encode(),
 }
 
@@ -71,6 +69,14 @@ def test_a_problem_before_the_truncation_is_found(tmp_path, form):
     snapshot = loaded(tmp_path, content[: len(content) * 9 // 10])
     assert "CrashLoopBackOff" in [finding.reason for finding in health.list_confirmed_findings(snapshot)]
     assert "ends early" in health.from_json(health.to_json(snapshot)).incomplete
+
+
+@pytest.mark.parametrize("is_in_a_tar", [False, True])
+def test_a_truncated_zip_file_is_unreadable_because_its_index_is_at_the_end(tmp_path, is_in_a_tar):
+    content = zipped(one_file_each(cluster(READY)))
+    for end in random.Random(0).sample(range(100, len(content) - 40), 10):
+        with pytest.raises(health.Unreadable, match="damaged or incomplete"):
+            loaded(tmp_path, tarred({"inner": content[:end]}, "") if is_in_a_tar else content[:end])
 
 
 def test_a_truncated_typed_yaml_list_still_yields_its_complete_items(tmp_path):
