@@ -52,9 +52,9 @@ def poll_until_clear(describe_error: Callable[[], str], timeouts: Timeouts) -> s
 
 
 class RunningLab:
-    """This checkout's running lab. ``patience`` is the timeout of each wait, in seconds."""
+    """This checkout's running lab. ``timeout`` is the timeout of each wait, in seconds."""
 
-    def __init__(self, patience: int) -> None:
+    def __init__(self, timeout: int) -> None:
         name = lab_name()
         self.folder = LABS_DIR / name
         self.inventory = self.folder / "inventory.toml"
@@ -63,7 +63,7 @@ class RunningLab:
             raise UserError(f"the lab {name} does not run", "build it with `make lab-up`")
         self.workstation = ("nsenter", f"--net=/run/netns/{network.netns_name(name, 'workstation')}")
         self._journal = self.folder / "blind"
-        self._patience = patience
+        self._patience = timeout
         self.settings = inventory.load(self.inventory)
         self.domain = str(self.settings.cluster.domain)
         programs = json.loads((self.folder / "artifacts.json").read_text(encoding="utf-8"))["bin"]
@@ -76,7 +76,7 @@ class RunningLab:
             "DOMAIN": self.domain,
             "INGRESS": str(self.settings.vips.ingress),
             "RESOLVER": str(self.settings.node.resolvers[0]),
-            "PATIENCE": str(patience),
+            "PATIENCE": str(timeout),
             "no_proxy": "*",
         }
         self._environment["IMAGE"] = self._run("", "image clusterspec-probe busybox").strip()

@@ -66,7 +66,7 @@ def _measure(selected: Sequence[cases.Case], args: argparse.Namespace) -> bool:
     tools.offer()
     # A script's background job ignores SIGINT, and so would the commands that a trial has to interrupt.
     signal.signal(signal.SIGINT, signal.default_int_handler)
-    lab, is_complete = RunningLab(patience=180), True
+    lab, is_complete = RunningLab(timeout=180), True
     with lab.lock(), _create_private_folder(lab.folder / "commits") as folder:
         workstation = Workstation(lab, folder)
         remote = git_server.repository(

@@ -51,7 +51,7 @@ def _check_commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
         "procedure": rebuild.procedure,
         **({} if rebuild.destroy is None else {"destroy": rebuild.destroy}),
         **{f"residue.{name}": command for name, command in rebuild.residue.items()},
-        **{f"sentinels.{name}.read": sentinel.read for name, sentinel in rebuild.sentinels.items()},
+        **{f"sentinels.{name}.read": each.read for name, each in rebuild.sentinels.items()},
     }
     for key in (key for key, command in commands.items() if not command):
         yield Mistake(f"rebuild.{key}", "an empty list", "a command and its arguments")
@@ -59,8 +59,8 @@ def _check_commands(rebuild: Rebuild | None) -> Iterator[Mistake]:
         yield Mistake(
             "rebuild.procedure", "the command of `destroy`", "a command that only builds the cluster"
         )
-    for name, sentinel in rebuild.sentinels.items():
-        if not any("{value}" in word for word in sentinel.plant):
+    for name, test_data in rebuild.sentinels.items():
+        if not any("{value}" in word for word in test_data.plant):
             allowed = "a command with {value} in one of its arguments"
             yield Mistake(f"rebuild.sentinels.{name}.plant", "a command without the placeholder", allowed)
 
