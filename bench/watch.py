@@ -5,8 +5,6 @@ loopback, alternately, after one warm-up round. The application responds at once
 every fixed cost, and after a delay in the second.
 """
 
-from __future__ import annotations
-
 import argparse
 import html
 import os
@@ -21,15 +19,13 @@ from contextlib import ExitStack, contextmanager
 from http import HTTPStatus
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qsl
+
+lazy from playwright.sync_api import Page, sync_playwright
 
 from clusterspec.core import suites
 from clusterspec.probes.browser import launch
 from clusterspec.probes.waiting import pause
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 _DELAYS_MS = (0, 200)
 _EDITING_SECONDS = 2.0
@@ -142,8 +138,6 @@ def _start_watching(suite: Path, url: str) -> Generator[subprocess.Popen[str]]:
 
 @contextmanager
 def _sign_in(url: str) -> Generator[Page]:
-    from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
-
     with sync_playwright() as playwright:
         program = launch.find_program(headed=False)
         page = playwright.chromium.launch(executable_path=program, args=["--disable-gpu"]).new_page()

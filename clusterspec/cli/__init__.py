@@ -12,8 +12,12 @@ import os
 import sys
 from collections.abc import Sequence
 
+lazy import argcomplete
+lazy from argcomplete.shell_integration import shellcode
+
 from clusterspec.cli import output, parsing
 from clusterspec.core import paths
+lazy from clusterspec.probes.cluster import request_timeout
 
 COMMAND_GROUPS = {
     "for everyday use": ("init", "record", "run", "check", "verify"),
@@ -46,8 +50,6 @@ It answers four questions:
 def main(arguments: Sequence[str] | None = None) -> int:
     """Run one command line; return its exit status, which is a ``Status``."""
     if "_ARGCOMPLETE" in os.environ:
-        import argcomplete
-
         argcomplete.autocomplete(parser(), always_complete_options=False)
     if arguments is None:
         # At exit, Python would search everything that is loaded for garbage, which takes a tenth of a short command.
@@ -63,8 +65,6 @@ def main(arguments: Sequence[str] | None = None) -> int:
         return int(system_exit.code or 0)
     args.typed = argv  # the original command line, which is saved with the run
     if timeout := getattr(args, "request_timeout", None):
-        from clusterspec.probes.cluster import request_timeout
-
         with request_timeout.override_timeout(timeout):
             return output.run_handler(args.handler, args)
     return output.run_handler(args.handler, args)
@@ -107,7 +107,5 @@ class _CompletionAction(argparse.Action):
     def __call__(  # pyright: ignore[reportIncompatibleMethodOverride]
         self, parser: argparse.ArgumentParser, _namespace: argparse.Namespace, shell: object, *_: object
     ) -> None:
-        from argcomplete.shell_integration import shellcode
-
         print(shellcode([parser.prog], shell=str(shell)))
         parser.exit()

@@ -10,6 +10,10 @@ from dataclasses import dataclass, field
 from enum import IntEnum
 
 from clusterspec.core import extras
+lazy from clusterspec.probes.cluster.labs import OutsideTheLab
+lazy from clusterspec.probes.outcomes import CannotObserve
+lazy from clusterspec.reports.exports.size_limit import limit_size
+lazy from clusterspec.target.inventory.problem import Refusal, UserError
 
 
 class Status(IntEnum):
@@ -99,8 +103,6 @@ def format_json(answer: CommandResult) -> str:
     """Format a result as one JSON object."""
     data = {**answer.data, "exit_status": int(answer.status)}
     if answer.compact:
-        from clusterspec.reports.exports.size_limit import limit_size
-
         return json.dumps(limit_size(data), separators=(",", ":"), default=str)
     return json.dumps(data, indent=1, default=str)
 
@@ -140,10 +142,6 @@ def _get_error_status(error: Exception) -> Status | None:
     """Return the exit status for a user-facing error, or None for a bug, which should show its traceback."""
     if isinstance(error, Failure):
         return error.status
-    from clusterspec.probes.cluster.labs import OutsideTheLab
-    from clusterspec.probes.outcomes import CannotObserve
-    from clusterspec.target.inventory.problem import Refusal, UserError
-
     if isinstance(error, Refusal | OutsideTheLab):
         return Status.REFUSED
     if isinstance(error, CannotObserve) or (

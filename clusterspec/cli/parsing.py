@@ -13,6 +13,8 @@ from typing import TYPE_CHECKING, Any, NoReturn
 from clusterspec.cli.output import CommandHandler, CommandResult, Status, format_json
 from clusterspec.core import durations, paths
 from clusterspec.core.suites import INVENTORY, list_selectors
+lazy from clusterspec.cli.completion import list_contexts
+lazy from clusterspec.probes.cluster import request_timeout
 
 if TYPE_CHECKING:
     type Commands = argparse._SubParsersAction["Parser"]  # pyright: ignore[reportPrivateUsage]  # noqa: SLF001
@@ -49,8 +51,6 @@ def parse_seconds(text: str) -> float:
 
 
 def _validate_request_timeout(text: str) -> str:
-    from clusterspec.probes.cluster import request_timeout
-
     try:
         request_timeout.parse_timeout(text)
     except ValueError as error:
@@ -270,8 +270,6 @@ def add_checkout(parser: argparse.ArgumentParser) -> None:
 
 def _complete_contexts(parsed_args: argparse.Namespace, **_: object) -> list[str]:
     """Return the contexts of the kubeconfig for completion; none if it cannot be read."""
-    from clusterspec.cli.completion import list_contexts
-
     return list_contexts(getattr(parsed_args, "kubeconfig", None))
 
 

@@ -12,6 +12,10 @@ import pytest
 from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.core import suites
 from clusterspec.reports.record.model import Verdict
+lazy from clusterspec.reports.record import store
+lazy from clusterspec.runner import options, target
+lazy from clusterspec.runner.collection import pins
+lazy from clusterspec.runner.evidence import attempt
 
 _FORWARDED_OPTIONS = ("inventory", "kubeconfig", "context", "run_dir", "confirm_target", "suite")
 
@@ -110,11 +114,6 @@ class _ResultCollector:
     @pytest.hookimpl(tryfirst=True)
     def pytest_unconfigure(self, config: pytest.Config) -> None:
         """Read the results before other plugins clean up."""
-        from clusterspec.reports.record import store
-        from clusterspec.runner import options, target
-        from clusterspec.runner.collection import pins
-        from clusterspec.runner.evidence import attempt
-
         if config.stash.get(target.REFUSED, False):
             self.status = Status.REFUSED
         self.pinned = config.stash.get(pins.PIN_SUMMARY, self.pinned)

@@ -6,7 +6,6 @@ import argparse
 from collections.abc import Iterable
 from dataclasses import dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.check.health.operators import descriptions
 from clusterspec.check.health.settings.expectations import Expectations
@@ -16,9 +15,9 @@ from clusterspec.cli.output import Failure
 from clusterspec.core.findings import catalogue
 from clusterspec.core.kube import node_selectors
 from clusterspec.core.suites import INVENTORY
-
-if TYPE_CHECKING:
-    from clusterspec.target.inventory.cluster import Accepted
+lazy from clusterspec.check.health.settings.inventory_keys import expectations_of
+lazy from clusterspec.target.inventory.cluster import HEALTH_SETTING_KEYS, Accepted
+lazy from clusterspec.target.inventory.load import load_for_check
 
 
 @dataclass(frozen=True, slots=True)
@@ -78,10 +77,6 @@ def _load_file(explicit_file: Path | None, inventory_file: Path) -> UserSettings
     file = explicit_file or inventory_file
     if explicit_file is None and not file.is_file():
         return UserSettings()
-    from clusterspec.check.health.settings.inventory_keys import expectations_of
-    from clusterspec.target.inventory.cluster import HEALTH_SETTING_KEYS
-    from clusterspec.target.inventory.load import load_for_check
-
     inventory = load_for_check(file)
     settings = UserSettings(inventory.accepted, expectations_of(inventory.cluster), inventory.cluster.ca_file)
     if explicit_file and settings == UserSettings():

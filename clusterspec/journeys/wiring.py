@@ -1,12 +1,10 @@
 """Type aliases and protocols for the pytest fixtures that step definitions use."""
 
-from __future__ import annotations
-
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import AbstractContextManager
 from datetime import datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, NoReturn, Protocol
+from typing import Any, NoReturn, Protocol
 
 from testinfra.host import Host
 
@@ -16,11 +14,8 @@ from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import Timeouts, never_give_up
 from clusterspec.target.inventory import ParsedInventory
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.snapshot import Snapshot
-    from clusterspec.probes.nameservers.transfer import Record
-
+lazy from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.probes.nameservers.transfer import Record
 
 type GetNodeVantage = Callable[[str], Vantage]
 """Takes a node's name; returns the vantage point in that node's network."""

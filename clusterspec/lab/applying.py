@@ -1,18 +1,13 @@
 """Apply ConfigMaps and Secrets with server-side apply, which avoids kubectl's half second of startup time."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 import yaml
 
 from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from clusterspec.probes.kubernetes import Api
+lazy from clusterspec.probes.kubernetes import Api
 
 MANAGER = "bootstrap"
 _KINDS = ("ConfigMap", "Secret")

@@ -9,7 +9,7 @@ import shutil
 import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterable, Mapping
 
 import jinja2
 
@@ -20,14 +20,10 @@ from clusterspec.lab.variants import composition
 from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import NamespaceVantage
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from clusterspec.lab.artifacts.build import Artifacts
-    from clusterspec.lab.topology import Host, Topology
-    from clusterspec.probes.vantage import Completed
-    from clusterspec.target.inventory import Acme, Dns, Ingress, Storage, StrictInventory, Vps
+lazy from clusterspec.lab.artifacts.build import Artifacts
+lazy from clusterspec.lab.topology import Host, Topology
+lazy from clusterspec.probes.vantage import Completed
+lazy from clusterspec.target.inventory import Acme, Dns, Ingress, Storage, StrictInventory, Vps
 
 LABS_DIR = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"

@@ -5,22 +5,17 @@ power cut is one SIGKILL to that PID 1: the kernel then kills every process of t
 removes its mounts. So a machine that was not shut down leaves nothing behind.
 """
 
-from __future__ import annotations
-
 import contextlib
 import os
 import signal
 import subprocess
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.lab import network
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.waiting import Timeouts, eventually
-
-if TYPE_CHECKING:
-    from clusterspec.lab.topology import Host
+lazy from clusterspec.lab.topology import Host
 
 SCRIPTS = Path(__file__).parent / "scripts"
 CGROUPS = Path("/sys/fs/cgroup")

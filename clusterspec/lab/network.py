@@ -4,18 +4,13 @@ Every segment's bridge has a namespace of its own, and both ends of every link a
 this machine gets no link, address, route or rule.
 """
 
-from __future__ import annotations
-
 import ipaddress
 import os
 import subprocess
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterable
 
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from clusterspec.lab.topology import Host, Network, Route, Topology
+lazy from clusterspec.lab.topology import Host, Network, Route, Topology
 
 NETNS = Path("/run/netns")
 BRIDGE = "segment0"

@@ -1,7 +1,5 @@
 """The provider that builds the lab, attaches to it and destroys it."""
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import json
@@ -11,7 +9,7 @@ import time
 import uuid
 from dataclasses import asdict, dataclass, replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from collections.abc import Generator, Sequence
 
 from clusterspec.core import paths
 from clusterspec.core.state import atomic
@@ -51,12 +49,8 @@ from clusterspec.target.inventory import (
 from clusterspec.target.inventory.problem import Refusal, UserError
 from clusterspec.target.programs import progress
 from clusterspec.target.target import Target
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Sequence
-
-    from clusterspec.target.graph import Unit
-    from clusterspec.target.provider import ProviderOptions
+lazy from clusterspec.target.graph import Unit
+lazy from clusterspec.target.provider import ProviderOptions
 
 NAME_VARIABLE = "CLUSTERSPEC_LAB_NAME"
 _NAME = re.compile(r"[a-z][a-z0-9-]{1,20}")

@@ -15,6 +15,7 @@ from clusterspec.nightly.statuses import ScenarioStatus
 from clusterspec.reports.evaluation.run_evaluation import is_planned
 from clusterspec.reports.record.model import Verdict
 from clusterspec.target.inventory import Heartbeat, ParsedInventory
+lazy from clusterspec.journeys.features import loading
 
 NOT_TRIED = "not tried: Gatus and Uptime Kuma would record a test message as a real result"
 _MAX_PARALLEL_REQUESTS = 4
@@ -94,8 +95,6 @@ def evaluate_feature(
 
 def list_scenarios(inventory: ParsedInventory, selector: str, searched: Sequence[Suite]) -> list[Name]:
     """Return the scenarios and example rows that a selector matches, except the planned ones."""
-    from clusterspec.journeys.features import loading  # noqa: PLC0415 - it imports pytest-bdd, which is slow
-
     return [
         name
         for suite in searched

@@ -3,26 +3,20 @@
 Most probes request a page that needs no login and look for a marker text that identifies the product.
 """
 
-from __future__ import annotations
-
 import json
 import secrets
 import time
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from collections.abc import Sequence
+lazy from pathlib import Path
 
 from clusterspec.core.text import take_start
 from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.probes.workloads.products import Running
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.workloads.products import Running
 
 _OK = 200
 OTLP_PORT = 4318

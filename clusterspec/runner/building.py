@@ -19,6 +19,9 @@ from clusterspec.target.events import ArtifactWaitTimer, ListenerGroup, NullList
 from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.provider import LeftoverResources, Provider, ProviderOptions
 from clusterspec.target.target import Target
+lazy from clusterspec.check.drift import baseline
+lazy from clusterspec.lab import machine
+lazy from clusterspec.lab.units.discovery import discover as discover_units
 
 _VERIFIED_IDENTITIES = "identities"
 
@@ -152,8 +155,6 @@ class RecordingProvider:
             }
             get_shared_state(self._config).add_record("bootstraps", record)
         if self.attached_inventory:
-            from clusterspec.check.drift import baseline
-
             baseline.accept_first(target, Path(self.attached_inventory))
         return target
 
@@ -183,8 +184,6 @@ class RecordingProvider:
         lines = file.read_text(encoding="utf-8").splitlines() if file and file.exists() else []
         measurements: dict[str, Any] = json.loads(lines[-1]) if lines else {}
         if measurements and self.lab:
-            from clusterspec.lab import machine
-
             measurements["peak_memory_bytes"] = machine.peak_memory(self.lab[0])
         return measurements
 
@@ -233,7 +232,7 @@ def planned_units(provider: Provider) -> Mapping[str, tuple[str, ...]]:
     """The units that a bootstrap of this provider starts, each with its dependencies; empty without units."""
     units = getattr(provider, "units", None)
     if units is None and hasattr(provider, "lab"):
-        from clusterspec.lab.units.discovery import discover as units
+        units = discover_units
     return {unit.name: tuple(unit.needs) for unit in units()} if units else {}
 
 

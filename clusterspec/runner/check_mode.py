@@ -7,7 +7,7 @@ extra evidence is collected, because that would read Secret values and run comma
 from __future__ import annotations
 
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -18,9 +18,7 @@ from clusterspec.probes.cluster.list_cache import LIST_PATH_PATTERN
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Vantage
 from clusterspec.runner.verdicts import Unsupported
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.snapshots.secret_detail import SecretDetail
+lazy from clusterspec.check.health.snapshots.secret_detail import SecretDetail
 
 _ESSENTIAL = frozenset({"daemonsets", "deployments", "events", "pods", "statefulsets"})
 """Resources without which a passing check is meaningless. Their probes handle 403 Forbidden themselves."""

@@ -7,17 +7,14 @@ the memory of one process.
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 import pytest
 
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.reports.record.model import Scenario
 from clusterspec.runner.collection import scenarios
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.snapshot import Snapshot
-    from clusterspec.verify.changes import Fingerprint
+lazy from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.verify.changes import Fingerprint
 
 _KEY = pytest.StashKey["SnapshotHandover"]()
 

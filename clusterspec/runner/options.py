@@ -29,6 +29,9 @@ from clusterspec.target.consent import PLAN_OPTION, Consent
 from clusterspec.target.inventory import InventoryErrors, ParsedInventory, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.private_ca import trust_ca
+lazy from clusterspec.bootstrap.throwaway import settings
+lazy from clusterspec.lab.variants import composition
+lazy from clusterspec.probes.browser import launch
 
 SPECIFICATION = "steps"
 """The folder of the step modules; everything else that pytest collects is an ordinary test."""
@@ -261,8 +264,6 @@ def _choose_inventory(config: pytest.Config) -> Path:
     file: Path = config.getoption("inventory") or layout.get_default_inventory(config)
     if not (variants := config.getoption("lab_variants")):
         return file
-    from clusterspec.lab.variants import composition
-
     try:
         if load(file, note=lambda _: None).cluster.provider != "lab":
             raise pytest.UsageError(
@@ -331,11 +332,8 @@ def _check_application_options(config: pytest.Config) -> None:
 def _check_browser_options(config: pytest.Config) -> None:
     if (delay := config.getoption("browser_slowmo") or 0) < 0:
         raise pytest.UsageError(f"the delay of browser actions is {delay} ms; it must be at least 0")
-    if config.getoption("browser_headed"):
-        from clusterspec.probes.browser import launch
-
-        if obstacle := launch.describe_obstacle(headed=True):
-            raise pytest.UsageError(obstacle)
+    if config.getoption("browser_headed") and (obstacle := launch.describe_obstacle(headed=True)):
+        raise pytest.UsageError(obstacle)
 
 
 @pytest.hookimpl(trylast=True)
@@ -393,8 +391,6 @@ def get_inventory(config: pytest.Config) -> ParsedInventory:
 
 
 def _load_for_throwaway(config: pytest.Config) -> ParsedInventory:
-    from clusterspec.bootstrap.throwaway import settings
-
     run_settings = get_settings(config)
     for option in ("kubeconfig", "context", "fault"):
         if config.getoption(option):

@@ -5,8 +5,6 @@ steps, `Replica` names their elements in an offline copy of the page, and `Write
 `Planner` arranges them as a scenario. In a second run of the temporary scenario, the step replays that plan.
 """
 
-from __future__ import annotations
-
 import os
 import re
 import secrets
@@ -16,9 +14,9 @@ from collections.abc import Callable, Generator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field, replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 import pytest
+lazy from playwright.sync_api import Browser, Page
 
 from clusterspec.core.text import pluralize
 from clusterspec.journeys.recorder import listing
@@ -37,9 +35,6 @@ from clusterspec.probes.browser.session import CHROMIUM_FLAGS, strip_query
 from clusterspec.probes.web.titles import extract_application_name
 from clusterspec.runner.evidence.redactor import get_redactor
 from clusterspec.target.inventory.views import to_plain_inventory
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Browser, Page
 
 STEP = "the page is recorded"
 CONFTEST = f"""\

@@ -5,8 +5,6 @@ target is reported as *not run*, with the failed unit and the cause. Disrupting 
 user's consent (``--confirm-target``).
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection
 from contextlib import suppress
 from dataclasses import dataclass, replace

@@ -1,12 +1,10 @@
 """Hooks for ``--target=throwaway``: its provider, the scenarios that it selects, and its part of the report."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Mapping
 from dataclasses import replace
 from datetime import datetime
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -26,11 +24,14 @@ from clusterspec.target.inventory import ParsedInventory, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.inventory.throwaway import Throwaway
 from clusterspec.target.provider import Provider, ProviderOptions
-
-if TYPE_CHECKING:
-    from clusterspec.bootstrap.throwaway.planning.revisions import Revisions
-    from clusterspec.bootstrap.throwaway.planning.viability import Obstacle
-    from clusterspec.bootstrap.throwaway.provider import Session
+lazy from clusterspec.bootstrap.throwaway import provider, settings, workspace
+lazy from clusterspec.bootstrap.throwaway.cluster import restrictions
+lazy from clusterspec.bootstrap.throwaway.planning.revisions import Revisions
+lazy from clusterspec.bootstrap.throwaway.planning.selection import NothingSelected
+lazy from clusterspec.bootstrap.throwaway.planning.viability import Obstacle
+lazy from clusterspec.bootstrap.throwaway.provider import Session, ThrowawayProvider
+lazy from clusterspec.bootstrap.throwaway.settings import list_withheld_credentials
+lazy from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict as ClusterVerdict
 
 NAME = "throwaway"
 KUBECTL_NOTE = (
@@ -58,8 +59,6 @@ def pytest_clusterspec_provider(
     """Return the provider of a throwaway run."""
     if not is_selected(config):
         return None
-    from clusterspec.bootstrap.throwaway.provider import ThrowawayProvider
-
     return ThrowawayProvider(inventory, options, get_session(config))
 
 
@@ -78,8 +77,6 @@ def find_revisions(config: pytest.Config) -> Revisions | None:
 
 def get_session(config: pytest.Config) -> Session:
     """Return the state of this process's throwaway run."""
-    from clusterspec.bootstrap.throwaway import provider, settings
-
     if _SESSION not in config.stash:
         run_settings, inventory = options.get_settings(config), options.get_inventory(config)
         checkout = settings.find_checkout(config.getoption("repository"), inventory, run_settings.inventory)
@@ -101,9 +98,6 @@ def _select_applications(config: pytest.Config) -> dict[str, Any] | None:
         return None
     if hasattr(config, "workerinput"):
         return vars(config)["workerinput"][_WORKER_KEY]
-    from clusterspec.bootstrap.throwaway.planning.selection import NothingSelected
-    from clusterspec.bootstrap.throwaway.provider import ThrowawayProvider
-
     session = get_session(config)
     try:
         ThrowawayProvider(options.get_inventory(config), ProviderOptions(), session).check()
@@ -202,9 +196,6 @@ def find_blocker(config: pytest.Config) -> str:
 
 def announce(config: pytest.Config, recorder: Recorder | None) -> None:
     """Before the cluster is created, print the changes that concern external systems, and record what is untested."""
-    from clusterspec.bootstrap.throwaway.cluster import restrictions
-    from clusterspec.bootstrap.throwaway.settings import list_withheld_credentials
-
     if (plan := get_session(config).final_plan) is None:
         return
     production = load(options.get_settings(config).inventory, destroyed=True, note=lambda _: None)
@@ -258,10 +249,6 @@ def announce(config: pytest.Config, recorder: Recorder | None) -> None:
 
 def conclude(config: pytest.Config, recorder: Recorder | None) -> None:
     """Record how much was tested. The run is not green if it has deployed no application or run no custom feature."""
-    from clusterspec.bootstrap.throwaway.cluster import restrictions
-    from clusterspec.bootstrap.throwaway.provider import ThrowawayProvider
-    from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict as ClusterVerdict
-
     session, bootstraps = get_session(config), list_bootstraps(config)
     if recorder is None or session.plan is None or not bootstraps:
         return
@@ -299,16 +286,12 @@ def _measure_watch(run: Run, bootstrapped: datetime) -> dict[str, Fact]:
 
 def remove_abandoned_clusters(config: pytest.Config) -> None:
     """Delete the clusters of killed runs."""
-    from clusterspec.bootstrap.throwaway import workspace
-
     for message in workspace.remove_abandoned_clusters():
         print_progress(config, message)
 
 
 def finish(config: pytest.Config) -> str:
     """Keep or delete the cluster. Return the problem, or ""."""
-    from clusterspec.bootstrap.throwaway.provider import ThrowawayProvider
-
     session = get_session(config)
     provider = ThrowawayProvider(options.get_inventory(config), ProviderOptions(), session)
     if options.get_settings(config).keep:

@@ -1,18 +1,16 @@
 """The selection of applications in a throwaway run: its options, the scenarios that it keeps, and its messages."""
 
-from __future__ import annotations
-
 from collections.abc import Iterator
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
 from clusterspec.core.text import join_with_and, pluralize
 from clusterspec.runner import options
 from clusterspec.runner.collection import layout, scenarios
-
-if TYPE_CHECKING:
-    from clusterspec.bootstrap.throwaway.planning.selection import Request, Selection
+lazy from clusterspec.bootstrap.throwaway.planning import journeys
+lazy from clusterspec.bootstrap.throwaway.planning.applications import Application
+lazy from clusterspec.bootstrap.throwaway.planning.selection import Request, Selection
 
 
 def has_selection(config: pytest.Config) -> bool:
@@ -25,9 +23,6 @@ def has_selection(config: pytest.Config) -> bool:
 
 def build_request(config: pytest.Config) -> Request:
     """Return the applications that the user asks for, and the sign-ins of the user's features."""
-    from clusterspec.bootstrap.throwaway.planning import journeys
-    from clusterspec.bootstrap.throwaway.planning.selection import Request
-
     inventory = options.get_inventory(config)
     has_default = config.getoption("upgrade_from") is None
     default = inventory.throwaway.applications if inventory.throwaway and has_default else ()
@@ -70,9 +65,6 @@ def is_tested(item: pytest.Item, selection: dict[str, Any]) -> bool:
 
 def find_tested(item: pytest.Item, selection: dict[str, Any]) -> set[str]:
     """Return the applications that a scenario refers to."""
-    from clusterspec.bootstrap.throwaway.planning import journeys
-    from clusterspec.bootstrap.throwaway.planning.applications import Application
-
     applications = [
         Application(name, "", "", "", frozenset(workloads), frozenset(hosts))
         for name, workloads, hosts in selection["applications"]

@@ -3,7 +3,6 @@
 The user must name the cluster on the command line. In addition, the cluster's identity (the UID of its kube-system
 namespace) must match ``cluster.identity`` in the inventory. The lab is exempt.
 """
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from collections.abc import Callable
 from dataclasses import dataclass
@@ -14,6 +13,7 @@ from clusterspec.probes.cluster.kubeconfig import describe_kubeconfig_path
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target.inventory.problem import Refusal, UserError
 from clusterspec.target.target import Target
+lazy from clusterspec.probes.kubernetes import Api, identity
 
 OPTION = "--confirm-target"
 PLAN_OPTION = "--confirm-plan"
@@ -47,8 +47,6 @@ def read_current_identity(target: Target) -> str:
 
     Raises CannotObserve if the API does not respond or has no kube-system namespace.
     """
-    from clusterspec.probes.kubernetes import Api, identity
-
     return identity(Api(target.kubeconfig, target.vantages["workstation"]))
 
 

@@ -1,11 +1,9 @@
 """Provides credentials as files for programs that require a path."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, NoReturn
+from typing import NoReturn
 
 from clusterspec.probes import memory
 from clusterspec.probes.outcomes import CannotObserve
@@ -13,9 +11,7 @@ from clusterspec.probes.secret_stores import printed
 from clusterspec.target import credentials
 from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import UserError
-
-if TYPE_CHECKING:
-    from clusterspec.probes.kubernetes import Api
+lazy from clusterspec.probes.kubernetes import Api
 
 
 def provide_file(inventory: ParsedInventory, api: Api | None, name: str, stack: ExitStack) -> Path:

@@ -5,6 +5,7 @@ from collections.abc import Generator
 from pathlib import Path
 
 from clusterspec.core.errors import UserError
+lazy from clusterspec.probes.pki import authorities, bundles
 
 
 @contextlib.contextmanager
@@ -16,8 +17,6 @@ def trust_ca(ca_file: Path | None, setting: str = "cluster.ca_file") -> Generato
     if ca_file is None:
         yield None
         return
-    from clusterspec.probes.pki import authorities, bundles  # noqa: PLC0415 - slow to import, and rarely needed
-
     with contextlib.ExitStack() as stack:
         try:
             bundle = stack.enter_context(bundles.merge_with_system_cas(ca_file))

@@ -1,12 +1,8 @@
 """Create vantage points from the inventory's `[vantages]`, and from pods."""
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
-
-from __future__ import annotations
 
 from collections.abc import Mapping, Sequence
 from contextlib import suppress
 from functools import partial
-from typing import TYPE_CHECKING
 
 from clusterspec.core.findings.ref import Ref
 from clusterspec.probes import contacts
@@ -24,9 +20,9 @@ from clusterspec.probes.vantage import (
 from clusterspec.target.inventory import ParsedInventory, Probe, VantageName, VantageSpec
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.target import Target
-
-if TYPE_CHECKING:
-    from clusterspec.probes.kubernetes import Api
+lazy from clusterspec.probes import kubernetes
+lazy from clusterspec.probes.cluster import direct_exec
+lazy from clusterspec.probes.kubernetes import Api
 
 DISPLAY_NAMES: Mapping[VantageName, str] = {
     "workstation": "the operator's workstation",
@@ -129,14 +125,10 @@ def in_pod(target: Target, namespace: str, pod: str, *, container: str | None = 
 def _run_directly(
     target: Target, pod: Ref, container: str | None, argv: Sequence[str], timeout: float
 ) -> Completed | None:
-    from clusterspec.probes.kubernetes import Api
-
     try:
         api = Api(target.kubeconfig, target.vantages["workstation"])
     except CannotObserve:
         return None  # kubectl may still be able to use this kubeconfig
-    from clusterspec.probes.cluster import direct_exec
-
     return direct_exec.run(api, pod, container, argv, timeout)
 
 
@@ -152,8 +144,6 @@ def probe_pods(api: Api, probe: Probe) -> dict[str, str]:
 
     Scenarios use these pods to run commands on nodes. Raises CannotObserve if the pods cannot be listed.
     """
-    from clusterspec.probes import kubernetes
-
     pods = kubernetes.pods(api, probe.namespace)
     return {pod.node: pod.name for pod in pods if pod.name.startswith(f"{probe.daemonset}-") and pod.ready}
 

@@ -6,7 +6,6 @@ import math
 from collections.abc import Iterator, Mapping
 from dataclasses import replace
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING
 
 import pytest
 from pytest_bdd import parsers, scenarios, then
@@ -46,9 +45,7 @@ from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.throwaway import Throwaway
 from clusterspec.target.inventory.timeouts import DEFAULT_TIMEOUTS
 from clusterspec.target.inventory.views import to_plain_inventory
-
-if TYPE_CHECKING:
-    from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict
+lazy from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict
 
 scenarios("bootstrap/turnkey.feature")
 
@@ -84,9 +81,6 @@ def check_units(bootstrap: Bootstrap, target: Target, api: Api, record: Recorder
 def _get_throwaway_verdict(target: Target) -> Verdict | None:
     if getattr(target, "provider", "") != "throwaway":
         return None
-    # This module needs the optional `repository` extra.
-    from clusterspec.bootstrap.throwaway.verdicts.verdict import Verdict  # noqa: PLC0415
-
     settings = to_plain_inventory(target.inventory).throwaway
     return Verdict(Workspace(target.kubeconfig.parent), settings or Throwaway())
 

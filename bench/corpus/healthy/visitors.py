@@ -3,8 +3,6 @@
 The script runs in a pod, so it imports only the standard library. It logs each server's first response.
 """
 
-from __future__ import annotations
-
 import contextlib
 import json
 import socket

@@ -11,16 +11,13 @@ import shutil
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import yaml
 
 from clusterspec.core.text import truncate_middle
-
-if TYPE_CHECKING:
-    from clusterspec.bootstrap.repository.operator import CheckoutTools
-    from clusterspec.bootstrap.repository.reading.flux import FluxKustomization
-    from clusterspec.bootstrap.repository.repository import Repository
+lazy from clusterspec.bootstrap.repository.operator import CheckoutTools
+lazy from clusterspec.bootstrap.repository.reading.flux import FluxKustomization
+lazy from clusterspec.bootstrap.repository.repository import Repository
 
 FIRST, SECOND = "clusterspec-first", "clusterspec-second"
 _GIT_CONFIG = {

@@ -4,6 +4,7 @@ from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.core import extras
+lazy from clusterspec.bootstrap.repository import checking, stored, waivers
 
 _HEALTH_CHECKS = "health-checks-name-what-exists"
 RULES = (
@@ -32,9 +33,6 @@ def find_bootstrap_blockers(root: Path) -> list[str]:
     """
     if missing := extras.describe_missing("repository"):
         return [f"not checked: {missing}"]
-    # These modules need the optional `repository` extra.
-    from clusterspec.bootstrap.repository import checking, stored, waivers  # noqa: PLC0415
-
     try:
         config = checking.load_audit_config(root, root / waivers.WAIVERS_FILE_NAME, None, RULES)
     except stored.BadFile as error:

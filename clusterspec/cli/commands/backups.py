@@ -1,23 +1,33 @@
 """``clusterspec backups``: list each PVC and database with its backups."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Sequence
 from dataclasses import asdict
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from datetime import UTC, datetime
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import check
 from clusterspec.cli.output import CommandResult, Failure, Status
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.backups.table import Row
-    from clusterspec.check.health.settings.expectations import Expectations
-    from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.check import health
+lazy from clusterspec.check.health.backups import data, memory, table
+lazy from clusterspec.check.health.backups.table import Row
+lazy from clusterspec.check.health.secrets.unread import find_unread_secrets
+lazy from clusterspec.check.health.settings import unmatched
+lazy from clusterspec.check.health.settings.expectations import Expectations
+lazy from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.cli import user_settings
+lazy from clusterspec.cli.discovery.scope import read_permitted_scope
+lazy from clusterspec.cli.results import backups_table, check_result
+lazy from clusterspec.core import paths
+lazy from clusterspec.core.text import pluralize
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import LocalVantage
+lazy from clusterspec.reports.record.causes import finding_to_cause
+lazy from clusterspec.reports.text import console
+lazy from clusterspec.target import kubeconfig, vantages
 
 _HELP_DETAILS = """\
 Reads VolSync, Kopiur, Velero, K8up, CloudNativePG, Longhorn, VolumeSnapshots and CronJobs, and changes nothing.
@@ -61,17 +71,6 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _run_backups(args: argparse.Namespace) -> CommandResult:
-    from datetime import UTC, datetime
-
-    from clusterspec.check import health
-    from clusterspec.check.health.backups import table
-    from clusterspec.check.health.settings import unmatched
-    from clusterspec.cli import user_settings
-    from clusterspec.cli.results import backups_table, check_result
-    from clusterspec.core.text import pluralize
-    from clusterspec.reports.record.causes import finding_to_cause
-    from clusterspec.reports.text import console
-
     live_only = ("kubeconfig", "context", "run_dir", "no_logs", "forget")
     if args.snapshot and (options := [name for name in live_only if getattr(args, name)]):
         raise Failure(f"--snapshot cannot be combined with --{options[0].replace('_', '-')}")
@@ -124,8 +123,6 @@ def _load_snapshot(
     args: argparse.Namespace, expectations: Expectations
 ) -> tuple[str, Snapshot, Sequence[str]]:
     """Read the snapshot file. Return its display name, the snapshot and notes for the user."""
-    from clusterspec.check import health
-
     file: Path = args.snapshot
     try:
         snapshot = health.load(parsing.resolve_snapshot(file)).with_expectations(expectations)
@@ -151,14 +148,6 @@ def _take_snapshot(
     Backups that earlier runs saw are added from a state file (`memory.sync_backup_history`), so that their removal is
     noticed.
     """
-    from clusterspec.check import health
-    from clusterspec.check.health.backups import memory
-    from clusterspec.cli.discovery.scope import read_permitted_scope
-    from clusterspec.core import paths
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import LocalVantage
-    from clusterspec.target import kubeconfig, vantages
-
     access = kubeconfig.find(args.kubeconfig, args.context)
     api = Api(access.path, LocalVantage(vantages.DISPLAY_NAMES["workstation"]))
     # Velero and Longhorn keep the backup objects for all namespaces in their own namespace. Therefore read every
@@ -179,10 +168,6 @@ def _take_snapshot(
 
 def _describe_gaps(snapshot: Snapshot, rows: Sequence[Row]) -> list[str]:
     """Return the reasons why the table may be incomplete."""
-    from clusterspec.check.health.backups import data, table
-    from clusterspec.check.health.secrets.unread import find_unread_secrets
-    from clusterspec.core.text import pluralize
-
     if reason := snapshot.unread.get("PersistentVolumeClaim"):
         return [f"PVCs could not be listed: {reason}"]
     if snapshot.incomplete:

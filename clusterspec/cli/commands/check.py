@@ -1,17 +1,15 @@
 """``clusterspec check``: check a cluster's health without an inventory."""
 
-from __future__ import annotations
-
 import argparse
 import re
-from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.core.suites import INVENTORY
-
-if TYPE_CHECKING:
-    from clusterspec.cli.user_settings import UserSettings
+lazy from clusterspec.cli import attempt, user_settings
+lazy from clusterspec.cli.results import check_result, rules
+lazy from clusterspec.cli.user_settings import UserSettings
+lazy from clusterspec.cli.workflows import live, offline
 
 _LIVE_ONLY_OPTIONS = ("kubeconfig", "context", "network", "secrets", "no_logs")
 WEBSITES, ALL = "websites", "all"
@@ -150,25 +148,15 @@ def _run_check(args: argparse.Namespace) -> CommandResult:
         raise Failure(f"--snapshot cannot be combined with --{options[0].replace('_', '-')}")
     if args.rules or (args.snapshot and not args.run_dir):  # these save no run
         return _check(args)
-    from clusterspec.cli import attempt
-
     with attempt.record_attempt(args, attempt.name_check_target(args)):
         return _check(args)
 
 
 def _check(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli import user_settings
-
     settings = user_settings.load_settings(args)
     if args.rules:
-        from clusterspec.cli.results import rules
-
         return rules.list_rules(settings.expectations)
-    from clusterspec.cli.results import check_result
-
     if args.network == ALL:
-        from clusterspec.cli.workflows import live
-
         return live.check_with_network(args, settings)
     with check_result.without_garbage_collection():
         return _check_objects(args, settings)
@@ -176,11 +164,7 @@ def _check(args: argparse.Namespace) -> CommandResult:
 
 def _check_objects(args: argparse.Namespace, settings: UserSettings) -> CommandResult:
     if args.snapshot:
-        from clusterspec.cli.workflows import offline
-
         return offline.check_snapshot(
             args.snapshot, args.namespace or "", settings.accepted, settings.expectations, args
         )
-    from clusterspec.cli.workflows import live
-
     return live.check_cluster(args, settings)

@@ -1,7 +1,5 @@
 """``clusterspec decisions``: run the repository checks on a GitOps repository."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import signal
@@ -9,15 +7,19 @@ import threading
 from collections.abc import Generator
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.cli import garbage, parsing
 from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.core import extras
-
-if TYPE_CHECKING:
-    from clusterspec.bootstrap.repository.audit import Audit
-    from clusterspec.bootstrap.repository.checking import AuditConfig
+lazy from clusterspec.bootstrap.repository import baseline, checking, settings, stored, waivers
+lazy from clusterspec.bootstrap.repository.against import comparing, revision
+lazy from clusterspec.bootstrap.repository.audit import Audit
+lazy from clusterspec.bootstrap.repository.checking import AuditConfig
+lazy from clusterspec.bootstrap.repository.decision import discover
+lazy from clusterspec.bootstrap.repository.reading import programs
+lazy from clusterspec.bootstrap.repository.waivers import UNREAD_RULE
+lazy from clusterspec.cli.results import decisions_output
+lazy from clusterspec.target.resources import process_locks
 
 _HELP_DETAILS = """\
 Findings are printed as `path:line: rule message`; `clusterspec explain RULE` says why a rule exists.
@@ -90,9 +92,6 @@ def _run_decisions(args: argparse.Namespace) -> CommandResult:
 
 
 def _validate_args(args: argparse.Namespace) -> None:
-    from clusterspec.bootstrap.repository import settings
-    from clusterspec.bootstrap.repository.decision import discover
-
     if not args.repository.is_dir():
         raise Failure(f"{args.repository} is not a folder")
     for file in (args.waivers, None if args.write_baseline else args.baseline):
@@ -111,10 +110,6 @@ def _validate_args(args: argparse.Namespace) -> None:
 
 
 def _check_repository(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.bootstrap.repository import baseline, checking, stored, waivers
-    from clusterspec.cli.results import decisions_output
-    from clusterspec.target.resources import process_locks
-
     _validate_args(args)
     root: Path = args.repository.absolute()
     baseline_file = (args.baseline or root / baseline.FILE_NAME).absolute()
@@ -157,8 +152,6 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
 
 def _select_rules(audit_config: AuditConfig, slugs: list[str]) -> AuditConfig:
     """Keep only these rules. The waivers of the others would be reported as unused."""
-    from clusterspec.bootstrap.repository.waivers import UNREAD_RULE
-
     kept = tuple(waiver for waiver in audit_config.waivers.waivers if waiver.rule in (*slugs, UNREAD_RULE))
     return replace(
         audit_config,
@@ -169,8 +162,6 @@ def _select_rules(audit_config: AuditConfig, slugs: list[str]) -> AuditConfig:
 
 def _check_change(audit_config: AuditConfig, against: str, folder: Path) -> tuple[Audit, str]:
     """Check a change. Return the audit and the base commit."""
-    from clusterspec.bootstrap.repository.against import comparing, revision
-
     try:
         commit = revision.find(audit_config.root, against)
         before = comparing.read_commit(audit_config, commit, folder)
@@ -181,9 +172,6 @@ def _check_change(audit_config: AuditConfig, against: str, folder: Path) -> tupl
 
 def _write_baseline(audit: Audit, file: Path) -> None:
     """Write the current findings, including uncertain ones and unreadable files, to the baseline file."""
-    from clusterspec.bootstrap.repository import baseline, waivers
-    from clusterspec.bootstrap.repository.reading import programs
-
     for unread in audit.unread:
         # These errors describe this machine, not the repository. Accepting them would hide findings on other
         # machines.

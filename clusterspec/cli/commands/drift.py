@@ -4,23 +4,26 @@ The current settings are compared with a baseline file, source by source. The cl
 (`TRACKED_OBJECTS_KEY`) are checked only for removals.
 """
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Mapping, Sequence
 from dataclasses import replace
 from fnmatch import fnmatchcase
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import run
 from clusterspec.cli.output import CommandResult, Failure, Status
-
-if TYPE_CHECKING:
-    from clusterspec.core.findings.finding import Finding
-    from clusterspec.probes.settings.recorded import Settings
+lazy from clusterspec.check.drift import baseline
+lazy from clusterspec.cli import cluster
+lazy from clusterspec.core.findings.finding import Finding
+lazy from clusterspec.lab.artifacts import tools
+lazy from clusterspec.probes.settings.holdings import TRACKED_OBJECTS_KEY, find_losses
+lazy from clusterspec.probes.settings.recorded import Settings, find_drift
+lazy from clusterspec.reports.evaluation.digest import NextStep
+lazy from clusterspec.reports.text import console
+lazy from clusterspec.target.private_ca import trust_ca
+lazy from clusterspec.target.provider import ProviderOptions, provider_for
 
 _HELP_DETAILS = """\
 Reads the settings of Vault, the identity provider, the applications, the DNS zone and RBAC, if the inventory has them,
@@ -50,15 +53,7 @@ def add(commands: parsing.Commands) -> None:
 
 def _run_drift(args: argparse.Namespace) -> CommandResult:
     run.locate_inventory(args)
-    from clusterspec.check.drift import baseline
-    from clusterspec.cli import cluster
-    from clusterspec.lab.artifacts.tools import add_tools_to_path
-    from clusterspec.probes.settings.holdings import TRACKED_OBJECTS_KEY, find_losses
-    from clusterspec.probes.settings.recorded import find_drift
-    from clusterspec.target.private_ca import trust_ca
-    from clusterspec.target.provider import ProviderOptions, provider_for
-
-    add_tools_to_path()
+    tools.add_tools_to_path()
     inventory = cluster.load_inventory(args, args.inventory)
     provider = provider_for(inventory, ProviderOptions())
     file = baseline.locate_baseline(Path(getattr(provider, "attached_inventory", args.inventory)))
@@ -111,9 +106,6 @@ def _format_changes(
     findings: Sequence[Finding], unread: Mapping[str, str], summary: str, *, has_unaccepted: bool
 ) -> list[str]:
     """Format the changes. ``has_unaccepted`` means that some settings have not been accepted."""
-    from clusterspec.reports.evaluation.digest import NextStep
-    from clusterspec.reports.text import console
-
     style = console.Style.for_stream(sys.stdout, verbose=True)
     # The evidence lists every changed value, so the message is redundant. The advice is printed once.
     changes = [replace(finding, message="", remediation="") for finding in findings]

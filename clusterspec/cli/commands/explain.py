@@ -6,6 +6,9 @@ from clusterspec.cli import parsing
 from clusterspec.cli.commands import run
 from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.core import suites
+lazy from clusterspec.bootstrap.repository import catalogue
+lazy from clusterspec.cli.results import decisions_output, explanations, rules
+lazy from clusterspec.core.findings.catalogue import list_reasons
 
 
 def add(commands: parsing.Commands) -> None:
@@ -31,14 +34,8 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _run_explain(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli.results import rules
-    from clusterspec.core.findings.catalogue import list_reasons
-
     if args.id and not args.steps and (explanation := rules.explain_reason(args.id)):
         return explanation
-    from clusterspec.bootstrap.repository import catalogue
-    from clusterspec.cli.results import explanations
-
     if args.steps:
         return explanations.list_shared_steps()
     file = parsing.find_inventory_file(args)
@@ -48,8 +45,6 @@ def _run_explain(args: argparse.Namespace) -> CommandResult:
     name = (args.id or "").removeprefix("@").removeprefix("id:").partition("[")[0]
     repository_rules = [*catalogue.read_rule_descriptions(), *catalogue.CHANGE_RULES, "unread", "waivers"]
     if name in repository_rules and name not in scenarios:
-        from clusterspec.cli.results import decisions_output
-
         return decisions_output.explain_rule(name)
     if name in scenarios:
         return explanations.explain_scenario(scenarios[name], file)

@@ -9,6 +9,12 @@ import sys
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.core import paths, suites
+lazy from clusterspec.cli import cluster
+lazy from clusterspec.lab.faults.catalogue import discover
+lazy from clusterspec.lab.faults.injection import CannotInject, get_journal_dir, revert_leftovers
+lazy from clusterspec.probes.describe import describe_current
+lazy from clusterspec.target.private_ca import trust_ca
+lazy from clusterspec.target.provider import ProviderOptions, provider_for
 
 
 def add(commands: parsing.Commands) -> None:
@@ -37,8 +43,6 @@ def add(commands: parsing.Commands) -> None:
 
 def list_faults(_args: argparse.Namespace) -> CommandResult:
     """List all faults and the scenarios that must detect them."""
-    from clusterspec.lab.faults.catalogue import discover
-
     faults = discover().values()
     lines = [
         line
@@ -54,11 +58,6 @@ def list_faults(_args: argparse.Namespace) -> CommandResult:
 
 def revert(args: argparse.Namespace) -> CommandResult:
     """Revert the faults recorded in the cluster's fault journal."""
-    from clusterspec.cli import cluster
-    from clusterspec.lab.faults.injection import CannotInject, get_journal_dir, revert_leftovers
-    from clusterspec.target.private_ca import trust_ca
-    from clusterspec.target.provider import ProviderOptions, provider_for
-
     inventory = cluster.load_inventory(args, parsing.find_inventory_file(args) or paths.LAB_INVENTORY)
     target = provider_for(inventory, ProviderOptions()).attach()
     try:
@@ -74,8 +73,6 @@ def revert(args: argparse.Namespace) -> CommandResult:
 
 def _print_progress(expected: str, observed: object, elapsed: float, within: float) -> None:
     """Print the awaited state and the observed state. `elapsed` and the timeout `within` are in seconds."""
-    from clusterspec.probes.describe import describe_current
-
     print(
         f"  … {elapsed:.0f} s of {within:.0f} s: {expected}{describe_current(observed, 120)}", file=sys.stderr
     )

@@ -3,26 +3,38 @@
 If an incomplete inventory already exists, the discovered values are added to it.
 """
 
-from __future__ import annotations
-
 import argparse
 import re
 import shlex
 import sys
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy import tomllib
 
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.cli.workflows import throwaway_draft
 from clusterspec.core import paths, suites, userfiles
 from clusterspec.core.state import atomic
-
-if TYPE_CHECKING:
-    from clusterspec.cli.discovery.draft import Draft
-    from clusterspec.cli.discovery.feature_drafts import FeatureDrafts
-    from clusterspec.target.inventory import ParsedInventory
+lazy from clusterspec.cli.discovery import completion
+lazy from clusterspec.cli.discovery.cluster import Cluster
+lazy from clusterspec.cli.discovery.draft import DiscoverySources, Draft, build_draft
+lazy from clusterspec.cli.discovery.feature_drafts import FeatureDrafts, draft_features
+lazy from clusterspec.cli.discovery.known import DiscoveredCluster
+lazy from clusterspec.cli.discovery.published_apps import KINDS, AppVisitor, list_apps
+lazy from clusterspec.cli.workflows import application_suite
+lazy from clusterspec.core import text
+lazy from clusterspec.nightly.preflight import additions
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.outcomes import CannotObserve
+lazy from clusterspec.probes.vantage import LocalVantage
+lazy from clusterspec.target import kubeconfig, vantages
+lazy from clusterspec.target.credentials import apply_kubeconfig_overrides, load_kube_context
+lazy from clusterspec.target.inventory import InventoryErrors, ParsedInventory, VantageSpec, load
+lazy from clusterspec.target.inventory.load import validate_document
+lazy from clusterspec.target.inventory.problem import Refusal, UserError
+lazy from clusterspec.target.inventory.write import flatten_inventory
+lazy from clusterspec.target.private_ca import trust_ca
 
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
 _GITIGNORE = ".gitignore"
@@ -115,12 +127,6 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
 
 def draft_inventory(args: argparse.Namespace, file: Path, kubeconfig_path: Path | None = None) -> Draft:
     """Draft the inventory that will be written to ``file``. Raises ``UserError`` and ``CannotObserve``."""
-    from clusterspec.cli.discovery.draft import DiscoverySources, build_draft
-    from clusterspec.probes.vantage import LocalVantage
-    from clusterspec.target import kubeconfig, vantages
-    from clusterspec.target.inventory import VantageSpec
-    from clusterspec.target.inventory.problem import UserError
-
     repository, talosconfig, ssh = (
         getattr(args, name, None) for name in ("repository", "talosconfig", "ssh")
     )
@@ -164,12 +170,6 @@ def list_draft_notes(draft: Draft) -> list[str]:
 
 def _suggest_addition(draft: Draft, file: Path) -> list[str]:
     """Return a note about the inventory addition that would enable the most scenarios, if there is one."""
-    import tomllib
-
-    from clusterspec.core import text
-    from clusterspec.nightly.preflight import additions
-    from clusterspec.target.inventory.load import validate_document
-
     if draft.missing:
         return []
     addition = additions.find_best_addition(
@@ -199,8 +199,6 @@ def _separate_url_and_folder(args: argparse.Namespace) -> None:
 
 
 def _init_application(args: argparse.Namespace, file: Path) -> CommandResult:
-    from clusterspec.cli.workflows import application_suite
-
     folder: Path = args.folder
     contents = {} if args.print else _load_suite_templates(folder)
     feature = folder / application_suite.FEATURE
@@ -302,9 +300,6 @@ def _names_cluster(args: argparse.Namespace) -> bool:
 
 def _draft_new_inventory(args: argparse.Namespace, file: Path) -> tuple[Draft | None, str, list[str]]:
     """Return the draft from the cluster, the whole text, and notes. A repository alone needs no cluster."""
-    from clusterspec.probes.outcomes import CannotObserve
-    from clusterspec.target.inventory.problem import Refusal, UserError
-
     try:
         draft = draft_inventory(args, file)
     except (UserError, CannotObserve) as error:
@@ -321,18 +316,6 @@ def _draft_new_inventory(args: argparse.Namespace, file: Path) -> tuple[Draft | 
 
 def _draft_features(args: argparse.Namespace, file: Path) -> FeatureDrafts:
     """Draft the applications' features, with the access and the CAs that a run of this inventory would use."""
-    from clusterspec.cli.discovery.cluster import Cluster
-    from clusterspec.cli.discovery.feature_drafts import FeatureDrafts, draft_features
-    from clusterspec.cli.discovery.known import DiscoveredCluster
-    from clusterspec.cli.discovery.published_apps import KINDS, AppVisitor, list_apps
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.outcomes import CannotObserve
-    from clusterspec.target import vantages
-    from clusterspec.target.credentials import apply_kubeconfig_overrides, load_kube_context
-    from clusterspec.target.inventory.problem import UserError
-    from clusterspec.target.inventory.write import flatten_inventory
-    from clusterspec.target.private_ca import trust_ca
-
     inventory, _ = _load_existing(file)
     if inventory is None or inventory.cluster.provider == "lab":
         return FeatureDrafts()
@@ -360,8 +343,6 @@ def _draft_features(args: argparse.Namespace, file: Path) -> FeatureDrafts:
 
 def _load_existing(file: Path) -> tuple[ParsedInventory | None, str]:
     """Return the inventory if the file exists and is valid, and otherwise its errors, if any."""
-    from clusterspec.target.inventory import InventoryErrors, load
-
     try:
         # `destroyed=True` permits missing files: the user may not have created the credential files yet.
         return load(file, destroyed=True) if _exists(file) else None, ""
@@ -376,9 +357,6 @@ def _complete_if_reachable(
 
     An unreachable cluster results only in a note, because the suite's other files can still be written.
     """
-    from clusterspec.probes.outcomes import CannotObserve
-    from clusterspec.target.inventory.problem import Refusal, UserError
-
     try:
         draft, conflicts = _complete_inventory(args, existing, file)
     except Refusal:
@@ -392,12 +370,6 @@ def _complete_inventory(
     args: argparse.Namespace, existing: ParsedInventory, file: Path
 ) -> tuple[Draft | None, list[str]]:
     """Complete a small inventory in place. Return the result, if it changed, and the conflicting keys."""
-    import tomllib
-
-    from clusterspec.cli.discovery import completion
-    from clusterspec.target.credentials import apply_kubeconfig_overrides, load_kube_context
-    from clusterspec.target.private_ca import trust_ca
-
     if not completion.is_incomplete(existing):
         return None, []
     cluster = existing.cluster

@@ -1,22 +1,30 @@
 """``clusterspec lab``: manage the lab, a small copy of the platform that runs on this machine."""
 
-from __future__ import annotations
-
 import argparse
 import os
 import signal
 import subprocess
 import sys
 import time
-from typing import TYPE_CHECKING, NoReturn
+from typing import NoReturn
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import lab_cache, lab_purge, lab_run
 from clusterspec.cli.output import CommandHandler, CommandResult, Failure, Status
 from clusterspec.core import extras, paths
-
-if TYPE_CHECKING:
-    from clusterspec.lab.provider import LabProvider
+lazy from clusterspec.check.drift import baseline
+lazy from clusterspec.lab import machine, network, progress_display, supervisor, sweep, variants
+lazy from clusterspec.lab.artifacts import tools
+lazy from clusterspec.lab.nightly_image import build
+lazy from clusterspec.lab.provider import NAME_VARIABLE, LabProvider
+lazy from clusterspec.lab.units import discovery
+lazy from clusterspec.probes.network import proxy_variables
+lazy from clusterspec.target.events import Console
+lazy from clusterspec.target.graph import format_plan
+lazy from clusterspec.target.inventory import load
+lazy from clusterspec.target.inventory.problem import UserError
+lazy from clusterspec.target.programs import progress as program_progress
+lazy from clusterspec.target.provider import ProviderOptions
 
 INTERRUPT_HINT = "`clusterspec lab down` removes the partial lab"
 
@@ -98,11 +106,6 @@ def add_image(parser: argparse.ArgumentParser) -> None:
 def _create_provider(args: argparse.Namespace) -> LabProvider:
     if sys.platform != "linux":
         raise Failure("the lab needs Linux: it consists of network namespaces and cgroups")
-    from clusterspec.lab.provider import LabProvider
-    from clusterspec.target.events import Console
-    from clusterspec.target.inventory import load
-    from clusterspec.target.provider import ProviderOptions
-
     # SIGTERM cleans up like Ctrl-C.
     signal.signal(signal.SIGTERM, signal.default_int_handler)
     return LabProvider(load(lab_run.resolve_inventory(args)), ProviderOptions(build="up", listener=Console()))
@@ -112,8 +115,6 @@ def _hand_over_to_container(target: str, *arguments: str) -> None:
     """Replace this process with the container's launcher for a non-root user, whose lab must be in a container."""
     if paths.CHECKOUT is None or sys.platform != "linux" or os.geteuid() == 0:
         return
-    from clusterspec.lab.provider import NAME_VARIABLE
-
     launcher = paths.CHECKOUT / ".devcontainer/lab.sh"
     # The container has only the checkout's own lab.
     if launcher.exists() and not os.environ.get(NAME_VARIABLE):
@@ -124,10 +125,6 @@ def up(args: argparse.Namespace) -> CommandResult:
     """Build the lab, or converge the running one."""
     extras.require("lab")
     provider, started = _create_provider(args), time.monotonic()
-    from clusterspec.check.drift import baseline
-    from clusterspec.lab import progress_display, variants
-    from clusterspec.lab.artifacts.tools import add_tools_to_path
-
     provider.check()
     with progress_display.show_lab_progress(provider) as details:
         target = provider.build()
@@ -140,7 +137,7 @@ def up(args: argparse.Namespace) -> CommandResult:
             f"  details:              {details}",
             {"lab": provider.name, "seconds": seconds, "workstation": workstation},
         )
-    add_tools_to_path()
+    tools.add_tools_to_path()
     baseline.accept_first(target, provider.attached_inventory)
     seconds = time.monotonic() - started
     return CommandResult(
@@ -170,8 +167,6 @@ def down(args: argparse.Namespace) -> CommandResult:
 def rehearse(args: argparse.Namespace) -> CommandResult:
     """Destroy the running lab and build it again."""
     provider, started = _create_provider(args), time.monotonic()
-    from clusterspec.check.drift import baseline
-    from clusterspec.lab.artifacts.tools import add_tools_to_path
 
     def print_progress(text: str) -> None:
         print(text, file=sys.stderr, flush=True)
@@ -179,7 +174,7 @@ def rehearse(args: argparse.Namespace) -> CommandResult:
     provider.begin_rebuild(print_progress)
     print_progress("The lab is destroyed. Rebuilding it with `rebuild --resume`.")
     target = provider.end_rebuild()
-    add_tools_to_path()
+    tools.add_tools_to_path()
     # The accepted settings were destroyed with the lab.
     baseline.accept_first(target, provider.attached_inventory)
     seconds = time.monotonic() - started
@@ -201,8 +196,6 @@ def kubeconfig(args: argparse.Namespace) -> CommandResult:
 
 def list_labs(_args: argparse.Namespace) -> CommandResult:
     """List the labs on this machine."""
-    from clusterspec.lab import machine, sweep
-
     running_by_lab = {lab: len(machine.list_running(lab)) for lab in sweep.list_labs()}
     return CommandResult(
         "\n".join(f"{lab}: {number} machines running" for lab, number in running_by_lab.items()),
@@ -218,10 +211,6 @@ def inventory(args: argparse.Namespace) -> CommandResult:
 
 def plan(args: argparse.Namespace) -> CommandResult:
     """Print the bootstrap units."""
-    from clusterspec.lab.units import discovery
-    from clusterspec.target.graph import format_plan
-    from clusterspec.target.inventory import load
-
     units = discovery.discover(load(lab_run.resolve_inventory(args)).cluster.variants)
     unit_data = [{"unit": unit.name, "layer": str(unit.layer), "needs": list(unit.needs)} for unit in units]
     return CommandResult(format_plan(units), {"units": unit_data})
@@ -230,8 +219,6 @@ def plan(args: argparse.Namespace) -> CommandResult:
 def status(args: argparse.Namespace) -> CommandResult:
     """Show the machines and their services. The result is red unless all are up."""
     provider = _create_provider(args)
-    from clusterspec.lab import machine, supervisor
-
     if not provider.is_begun():
         data = {"lab": provider.name, "complete": False, "machines": list[object]()}
         return CommandResult(str(provider.not_running_error()), data, Status.RED)
@@ -264,10 +251,6 @@ def shell(args: argparse.Namespace) -> NoReturn:
     variants = [f"--variant={name}" for name in getattr(args, "variant", ())]
     _hand_over_to_container("lab-shell", *variants, args.host, *args.words)
     provider = _create_provider(args)
-    from clusterspec.lab import machine, network
-    from clusterspec.probes.network import proxy_variables
-    from clusterspec.target.inventory.problem import UserError
-
     lab = provider.lab()
     try:
         lab.topology.host(args.host)
@@ -295,10 +278,9 @@ def shell(args: argparse.Namespace) -> NoReturn:
 
 def image(args: argparse.Namespace) -> CommandResult:
     """Build the OCI image of the suite, and push it."""
-    from clusterspec.lab.nightly_image import build
-    from clusterspec.target.programs.progress import Console
-
-    built_image = build.build_architectures(getattr(args, "architecture", None) or ["amd64"], Console())
+    built_image = build.build_architectures(
+        getattr(args, "architecture", None) or ["amd64"], program_progress.Console()
+    )
     name = f"oci:{built_image.layout}:{build.TAG}"
     print(
         f"image   {name}\ndigest  {built_image.digest}\nsize    {built_image.size / 1e6:.0f} MB", flush=True

@@ -5,6 +5,7 @@ import argparse
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.core import extras
+lazy from clusterspec.lab.artifacts import build, build_display, system
 
 _HELP_DETAILS = """\
 To upgrade a Go module: change it in pins.toml and in the go.mod of its folder, put the hash of the new
@@ -39,8 +40,6 @@ def _run_cache(args: argparse.Namespace) -> CommandResult:
     if args.sha256 is not None and not args.restore:
         raise Failure("--sha256 requires --restore")
     extras.require("lab")
-    from clusterspec.lab.artifacts import build, build_display, system
-
     if args.list:
         rows = build.status()
         artifacts = [

@@ -10,6 +10,8 @@ import sys
 
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Failure, Status
+lazy from clusterspec.core.text import join_with_and, sanitize_text
+lazy from clusterspec.lab import purge, sweep
 
 
 def add(commands: parsing.Commands) -> None:
@@ -24,9 +26,6 @@ def add(commands: parsing.Commands) -> None:
 def _run_purge(args: argparse.Namespace) -> CommandResult:
     if sys.platform != "linux" or os.geteuid() != 0:
         raise Failure("removing labs requires root on Linux\n  to do: run the command as root")
-    from clusterspec.core.text import join_with_and, sanitize_text
-    from clusterspec.lab import purge, sweep
-
     labs, folders, preserved_paths = sweep.list_labs(), purge.paths_to_remove(), purge.paths_to_keep()
     names = sanitize_text(join_with_and([entry.name for entry in preserved_paths]))
     kept_note = (

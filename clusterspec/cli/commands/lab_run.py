@@ -10,6 +10,13 @@ from clusterspec.cli import parsing
 from clusterspec.cli.commands import run
 from clusterspec.cli.output import CommandResult, Status
 from clusterspec.core import extras, paths
+lazy from clusterspec.cli import session
+lazy from clusterspec.cli.attempt import record_attempt
+lazy from clusterspec.lab import fixed_settings, variants
+lazy from clusterspec.lab.artifacts import build
+lazy from clusterspec.lab.variants import composition
+lazy from clusterspec.target.inventory import load
+lazy from clusterspec.target.inventory.problem import UserError
 
 DEFAULT_MARKERS = "not disruptive and not destroys and not thorough"
 """The default marker expression: scenarios that test a single build within minutes."""
@@ -42,8 +49,6 @@ def resolve_inventory(args: argparse.Namespace) -> Path:
     """Return the inventory file that ``--inventory`` and ``--variant`` select."""
     if not getattr(args, "variant", None):
         return args.inventory
-    from clusterspec.lab.variants import composition
-
     return composition.compose_inventory(args.variant, args.inventory)
 
 
@@ -60,8 +65,6 @@ def build_selection_options(args: argparse.Namespace) -> list[str]:
 def _run_lab(args: argparse.Namespace) -> CommandResult | Status:
     if args.no_report:
         return _build_and_test(args)
-    from clusterspec.cli.attempt import record_attempt
-
     with record_attempt(args, args.inventory.stem) as attempt:
         result = _build_and_test(args)
         if result is Status.USAGE:
@@ -71,12 +74,6 @@ def _run_lab(args: argparse.Namespace) -> CommandResult | Status:
 
 def _build_and_test(args: argparse.Namespace) -> CommandResult | Status:
     extras.require("lab")
-    from clusterspec.cli import session
-    from clusterspec.lab import fixed_settings, variants
-    from clusterspec.lab.artifacts import build
-    from clusterspec.target.inventory import load
-    from clusterspec.target.inventory.problem import UserError
-
     args.inventory = resolve_inventory(args)
     inventory = load(args.inventory)
     if inventory.cluster.provider != "lab":

@@ -8,6 +8,9 @@ from clusterspec.cli.commands import check
 from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.core import extras, paths
 from clusterspec.core.suites import INVENTORY
+lazy from clusterspec.cli import user_settings
+lazy from clusterspec.cli.workflows import mcp_server, mcp_tools
+lazy from clusterspec.target import kubeconfig
 
 _SKILL = paths.DEPLOY / "skills/clusterspec/SKILL.md"
 _HELP_DETAILS = """\
@@ -56,10 +59,6 @@ def _run_mcp(args: argparse.Namespace) -> CommandResult:
     folder = (args.repository or Path.cwd()).absolute()
     if not folder.is_dir():
         raise Failure(f"--repository {args.repository} is not a folder")
-    from clusterspec.cli import user_settings
-    from clusterspec.cli.workflows import mcp_server, mcp_tools
-    from clusterspec.target import kubeconfig
-
     has_settings = user_settings.load_settings(args, folder / INVENTORY) != user_settings.UserSettings()
     mcp_server.serve(
         mcp_tools.ServerConfig(

@@ -11,19 +11,28 @@ import sys
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import asdict, dataclass, replace
-from typing import TYPE_CHECKING, Literal, NamedTuple
+from typing import Literal, NamedTuple
+lazy from datetime import UTC, datetime
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import check as check_command
 from clusterspec.cli.output import CommandResult, Status
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.snapshot import Snapshot
-    from clusterspec.check.health.snapshots.secret_detail import SecretDetail
-    from clusterspec.cli.user_settings import UserSettings
-    from clusterspec.core.findings.finding import Finding
-    from clusterspec.core.findings.rule import Check
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.check import health
+lazy from clusterspec.check.health.nodes.next_node import ANALYZERS
+lazy from clusterspec.check.health.scenarios import coverage
+lazy from clusterspec.check.health.scenarios.definitions import scenario_of
+lazy from clusterspec.check.health.settings import unmatched
+lazy from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.check.health.snapshots.secret_detail import SecretDetail
+lazy from clusterspec.cli import user_settings
+lazy from clusterspec.cli.user_settings import UserSettings
+lazy from clusterspec.core.findings.finding import Finding
+lazy from clusterspec.core.findings.rule import Check
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import LocalVantage
+lazy from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
+lazy from clusterspec.reports.text import columns, console
+lazy from clusterspec.target import kubeconfig, vantages
 
 _HELP_DETAILS = """\
 Checks only what a drain would break or be blocked by, so the result can be green despite unrelated problems.
@@ -91,11 +100,6 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _run_next_node(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli import user_settings
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import LocalVantage
-    from clusterspec.target import kubeconfig, vantages
-
     settings = user_settings.load_settings(args)
     access = kubeconfig.find(args.kubeconfig, args.context)
     results, notes = _wait_until_safe(
@@ -119,8 +123,6 @@ def _run_next_node(args: argparse.Namespace) -> CommandResult:
 
 def _wait_until_safe(api: Api, settings: UserSettings, seconds: float, secrets: SecretDetail) -> _Poll:
     """Poll until a drain is safe, and return the last poll. The API may be down while a node restarts."""
-    from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
-
     polls: list[_Poll] = []
 
     def poll() -> Status:
@@ -137,10 +139,6 @@ def _wait_until_safe(api: Api, settings: UserSettings, seconds: float, secrets: 
 
 
 def _poll_cluster(api: Api, settings: UserSettings, secrets: SecretDetail) -> _Poll:
-    from clusterspec.check import health
-    from clusterspec.check.health.nodes.next_node import ANALYZERS
-    from clusterspec.check.health.settings import unmatched
-
     snapshot = health.capture_snapshot(api, secrets=secrets).with_expectations(
         replace(settings.expectations, before_drain=True)
     )
@@ -151,12 +149,6 @@ def _poll_cluster(api: Api, settings: UserSettings, secrets: SecretDetail) -> _P
 
 
 def _evaluate_check(snapshot: Snapshot, check: Check, settings: UserSettings) -> _Result:
-    from datetime import UTC, datetime
-
-    from clusterspec.check import health
-    from clusterspec.check.health.scenarios import coverage
-    from clusterspec.check.health.scenarios.definitions import scenario_of
-
     scenario, check_coverage = scenario_of(check), coverage.measure_coverage(snapshot, check)
     problems = health.evaluate_scenario(snapshot, check, settings.accepted, datetime.now(UTC).date()).open
     if problems:
@@ -177,8 +169,6 @@ def _get_exit_status(results: Sequence[_Result]) -> Status:
 
 
 def _format_results(cluster: str, results: Sequence[_Result], remarks: Sequence[str]) -> list[str]:
-    from clusterspec.reports.text import columns, console
-
     style, status = console.Style.for_stream(sys.stdout), _get_exit_status(results)
     safety = {Status.OK: "safe", Status.RED: "not safe"}.get(status, "not known whether it is safe")
     verdict = columns.Column(colours={"pass": "green", "fail": "red", "unknown": "yellow"})

@@ -3,8 +3,6 @@
 `nightly run` runs the scenarios once, and `nightly install` schedules such runs with systemd or a CronJob.
 """
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import datetime as dt
@@ -12,7 +10,7 @@ import os
 import re
 from collections.abc import Iterator
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from dataclasses import replace
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import run
@@ -20,10 +18,18 @@ from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.core import suites
 from clusterspec.core.state import atomic
 from clusterspec.nightly.profiles import PROFILES
-
-if TYPE_CHECKING:
-    from clusterspec.nightly.install.cronjob import CronJob
-    from clusterspec.nightly.install.plan import InstallPlan
+lazy from clusterspec.core import extras, paths
+lazy from clusterspec.nightly import command, gate, own_pins, schedules
+lazy from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
+lazy from clusterspec.nightly.install import cronjob, intervals, kubernetes, systemd
+lazy from clusterspec.nightly.install.cronjob import CronJob
+lazy from clusterspec.nightly.install.plan import InstallPlan, NoHeartbeat
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.reports.record import gitignore
+lazy from clusterspec.target.credentials import refuse_outside_its_lab
+lazy from clusterspec.target.inventory import load
+lazy from clusterspec.target.private_ca import trust_ca
+lazy from clusterspec.target.provider import ProviderOptions, provider_for
 
 _INSTALL_HELP = """\
 Writes a systemd service and timer, or applies a CronJob to the cluster. Nightly runs are scheduled only after the
@@ -168,8 +174,6 @@ def _parse_time(text: str) -> dt.time:
 
 
 def _parse_interval(text: str) -> int:
-    from clusterspec.nightly.install import intervals
-
     try:
         return intervals.parse(text)
     except ValueError as error:
@@ -199,17 +203,7 @@ def _find_suite(args: argparse.Namespace, file: Path) -> Path | None:
 
 
 def _run_nightly(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.core import extras, paths
-
     extras.require("nightly")
-    from clusterspec.nightly import command, own_pins, schedules
-    from clusterspec.nightly.configuration import NightlyConfig, with_fixed_context
-    from clusterspec.reports.record import gitignore
-    from clusterspec.target.credentials import refuse_outside_its_lab
-    from clusterspec.target.inventory import load
-    from clusterspec.target.private_ca import trust_ca
-    from clusterspec.target.provider import ProviderOptions, provider_for
-
     if args.gate and args.scenario:
         raise Failure("--scenario cannot be combined with --gate")
     try:
@@ -248,8 +242,6 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
         if not args.test_channels:
             gitignore.create_ignored_folder(runs_dir.absolute())
         if args.gate:
-            from clusterspec.nightly import gate
-
             result = gate.run(own_pins.configure_pins(config, making=False), args.gate)
         else:
             result = command.run(config, test=args.test_channels, first=args.first_heartbeat)
@@ -257,12 +249,7 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
 
 
 def _install_schedule(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.core import extras
-
     extras.require("nightly")
-    from clusterspec.nightly.install import cronjob, systemd
-    from clusterspec.nightly.install.plan import NoHeartbeat
-
     in_cluster = args.scheduler == "kubernetes"
     kubernetes_options = {"--image": args.image, "--shards": args.shards, "--wide-rights": args.wide_rights}
     systemd_options = {"--name": args.name and not args.scenario}
@@ -292,12 +279,6 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
 
 def _build_plan(args: argparse.Namespace) -> InstallPlan:
     """Collect and validate the settings of the schedule to install."""
-    from clusterspec.nightly import schedules
-    from clusterspec.nightly.configuration import with_fixed_context
-    from clusterspec.nightly.install import systemd
-    from clusterspec.nightly.install.plan import InstallPlan
-    from clusterspec.target.inventory import load
-
     file = Path(os.path.normpath((args.inventory or _default_inventory()).absolute()))
     if args.scheduler == "systemd":
         systemd.use_owner_home(file)
@@ -339,12 +320,6 @@ def _build_plan(args: argparse.Namespace) -> InstallPlan:
 
 
 def _apply_cronjob(schedule: CronJob, context: str | None) -> Iterator[str]:
-    from dataclasses import replace
-
-    from clusterspec.nightly.install import kubernetes
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.target.provider import ProviderOptions, provider_for
-
     inventory = schedule.plan.inventory
     if inventory.cluster.provider == "none":
         cluster = replace(inventory.cluster, name=context, provider="existing", context=context)

@@ -5,6 +5,8 @@ import os
 
 from clusterspec.cli import parsing
 from clusterspec.cli.output import CommandResult, Failure
+lazy from clusterspec.target.proxmox import Proxmox
+lazy from clusterspec.target.secret import Secret
 
 TOKEN_ENV_VAR = "PROXMOX_VE_API_TOKEN"  # noqa: S105 - not a secret
 _HELP_DETAILS = f"""\
@@ -54,9 +56,6 @@ def _parse_ids(text: str) -> frozenset[int]:
 
 
 def _run_proxmox(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.target.proxmox import Proxmox
-    from clusterspec.target.secret import Secret
-
     file = args.token_file
     token = (file.read_text("utf-8", "replace") if file else os.environ.get(TOKEN_ENV_VAR, "")).strip()
     if not token:

@@ -5,24 +5,25 @@ command (`rebuild.procedure`). Progress is written to a journal, so that `--resu
 Two options change nothing: `--plan` checks a Terraform plan, and `--draft` prints the `[rebuild]` settings.
 """
 
-from __future__ import annotations
-
 import argparse
 import shlex
 import sys
-from typing import TYPE_CHECKING
+lazy from collections.abc import Sequence
+lazy from pathlib import Path
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import check
 from clusterspec.cli.output import CommandResult, Failure, Status
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-    from pathlib import Path
-
-    from clusterspec.bootstrap.rebuild.agreement import RebuildPlan
-    from clusterspec.bootstrap.rebuild.run import RebuildRun
-    from clusterspec.target.inventory import ParsedInventory
+lazy from clusterspec.bootstrap.rebuild import draft, procedure, recovery_advice, start
+lazy from clusterspec.bootstrap.rebuild.agreement import RebuildPlan
+lazy from clusterspec.bootstrap.rebuild.run import RebuildRun
+lazy from clusterspec.bootstrap.repository import obstacles
+lazy from clusterspec.cli.commands import rebuild_plan
+lazy from clusterspec.target.consent import Consent
+lazy from clusterspec.target.events import Console
+lazy from clusterspec.target.inventory import ParsedInventory, load
+lazy from clusterspec.target.inventory.problem import UserError
+lazy from clusterspec.target.private_ca import trust_ca
 
 INTERRUPT_HINT = "if something was destroyed, repeat the command with --resume"
 _CONFIRMATION_LENGTH = 8
@@ -95,14 +96,6 @@ def add_arguments(parser: argparse.ArgumentParser) -> None:
 
 def rebuild(args: argparse.Namespace) -> CommandResult:
     """Print the plan, or destroy and rebuild the cluster if the plan is confirmed."""
-    from clusterspec.bootstrap.rebuild import start
-    from clusterspec.bootstrap.repository import obstacles
-    from clusterspec.target.consent import Consent
-    from clusterspec.target.events import Console
-    from clusterspec.target.inventory import load
-    from clusterspec.target.inventory.problem import UserError
-    from clusterspec.target.private_ca import trust_ca
-
     if getattr(args, "plan", None):
         return _check_plan(args)
     if getattr(args, "allow", None):
@@ -142,9 +135,6 @@ def rebuild(args: argparse.Namespace) -> CommandResult:
 
 
 def _check_plan(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli.commands import rebuild_plan
-    from clusterspec.target.inventory import load
-
     for name in "confirm_target confirm_plan resume destroy_only procedure draft ephemeral".split():  # noqa: SIM905
         if getattr(args, name):
             raise Failure(
@@ -155,8 +145,6 @@ def _check_plan(args: argparse.Namespace) -> CommandResult:
 
 
 def _draft_config(root: Path, ephemeral: Sequence[str], inventory: ParsedInventory) -> CommandResult:
-    from clusterspec.bootstrap.rebuild import draft
-
     if not root.is_dir():
         raise Failure(f"{root} is not a folder")
     text = draft.draft_rebuild_section(root, ephemeral, inventory.rebuild)
@@ -164,8 +152,6 @@ def _draft_config(root: Path, ephemeral: Sequence[str], inventory: ParsedInvento
 
 
 def _report_destroyed(run: RebuildRun) -> CommandResult:
-    from clusterspec.bootstrap.rebuild import recovery_advice
-
     name, resume_command = (
         run.site.name,
         recovery_advice.format_rebuild_command(run.site, run.file, run.agreement.digest, "--resume"),
@@ -176,8 +162,6 @@ def _report_destroyed(run: RebuildRun) -> CommandResult:
 
 def _report_rebuilt(run: RebuildRun) -> CommandResult:
     """Report a completed rebuild. The result is red if the procedure built everything but still failed."""
-    from clusterspec.bootstrap.rebuild import procedure
-
     name, identity = run.site.name, (run.journal.last("built") or {}).get("identity")
     attempt = procedure.find_last_attempt(run.site, run.journal)
     failed = f", but {attempt.end} ({attempt.log})" if attempt and attempt.code != 0 else ""

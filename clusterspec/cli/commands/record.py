@@ -5,6 +5,7 @@ import argparse
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import run
 from clusterspec.cli.output import CommandResult
+lazy from clusterspec.cli.workflows.recording import record_journey
 
 _HELP_DETAILS = """\
 Without a display, the command prints the page's controls as steps.
@@ -50,6 +51,4 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _record(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli.workflows.recording import record_journey
-
     return record_journey(args)

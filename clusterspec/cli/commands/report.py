@@ -1,7 +1,5 @@
 """``clusterspec report``: inspect, compare and re-evaluate saved runs."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import re
@@ -9,16 +7,27 @@ import sys
 from collections.abc import Generator, Sequence
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+lazy import yaml
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import run
 from clusterspec.cli.output import CommandResult, Failure, Status
 from clusterspec.core import paths, suites
-
-if TYPE_CHECKING:
-    from clusterspec.reports.evaluation.run_evaluation import RunEvaluation
-    from clusterspec.reports.record.model import Run
+lazy from clusterspec.cli import session
+lazy from clusterspec.cli.workflows import saved_runs as commands
+lazy from clusterspec.cli.workflows import whole_roadmap
+lazy from clusterspec.core.redaction.redactor import Redactor
+lazy from clusterspec.reports import publish, rbac
+lazy from clusterspec.reports.evaluation import roots, run_evaluation
+lazy from clusterspec.reports.evaluation.run_evaluation import RunEvaluation
+lazy from clusterspec.reports.exports import results
+lazy from clusterspec.reports.record import store
+lazy from clusterspec.reports.record.model import Run
+lazy from clusterspec.reports.text import summary, terminal
+lazy from clusterspec.runner.evidence.causes import known_causes, reanalyze_causes
+lazy from clusterspec.target.inventory import load
+lazy from clusterspec.target.inventory.write import flatten_inventory
 
 RBAC_PROFILES = ("readonly", "conformance", "disruptive")
 """The profiles that have their own RBAC roles."""
@@ -170,8 +179,6 @@ def _get_runs_dir(args: argparse.Namespace) -> Path:
 
 def _load_run(args: argparse.Namespace) -> tuple[Path, Run]:
     """Load the run named on the command line, or else the newest run."""
-    from clusterspec.reports.record import store
-
     path: Path = args.run or _get_runs_dir(args)
     if _RUN_ID.fullmatch(str(path)) and not path.exists():
         path = _get_runs_dir(args) / "runs" / path
@@ -186,9 +193,6 @@ def _load_run(args: argparse.Namespace) -> tuple[Path, Run]:
 
 @contextlib.contextmanager
 def _translate_errors() -> Generator[None]:
-    from clusterspec.cli.workflows import saved_runs as commands
-    from clusterspec.reports.record import store
-
     try:
         yield
     except (commands.NoAnswer, store.UnreadableRun) as problem:
@@ -197,11 +201,6 @@ def _translate_errors() -> Generator[None]:
 
 def reevaluate_run(args: argparse.Namespace) -> CommandResult:
     """Re-evaluate a saved run and rewrite its reports."""
-    from clusterspec.core.redaction.redactor import Redactor
-    from clusterspec.reports import publish
-    from clusterspec.reports.exports import results
-    from clusterspec.runner.evidence.causes import reanalyze_causes
-
     folder, saved_run = _load_run(args)
     # If the run was moved out of its "runs" directory, write all reports into the run's own directory.
     runs_dir = folder.parent.parent if folder.parent.name == "runs" else folder
@@ -225,9 +224,6 @@ def reevaluate_run(args: argparse.Namespace) -> CommandResult:
 
 
 def _explain_verdict(saved_run: Run, evaluation: RunEvaluation) -> list[str]:
-    from clusterspec.reports.evaluation import roots
-    from clusterspec.reports.text import summary
-
     if conclusion := saved_run.conclusion:
         return [f"{evaluation.colour}: {reason}" for reason in evaluation.why_red if conclusion.items]
     root_causes = roots.group_by_root_cause(saved_run, evaluation)
@@ -243,10 +239,6 @@ def _explain_verdict(saved_run: Run, evaluation: RunEvaluation) -> list[str]:
 
 
 def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
-    from clusterspec.reports.evaluation import run_evaluation
-    from clusterspec.reports.exports import results
-    from clusterspec.reports.record import store
-
     if killed_run_id := store.find_unrecorded_run(runs_dir):
         raise Failure(f"The run {killed_run_id} was killed before it recorded anything.", Status.UNKNOWN)
     evaluation = run_evaluation.evaluate_run(saved_run)
@@ -257,10 +249,6 @@ def _require_finished(runs_dir: Path, saved_run: Run) -> CommandResult:
 
 
 def _compare_runs(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli.workflows import saved_runs as commands
-    from clusterspec.reports.text import terminal
-    from clusterspec.runner.evidence.causes import known_causes
-
     with _translate_errors():
         earlier, later = commands.select_runs(_get_runs_dir(args), args.cluster, args.then, args.now)
     objects = commands.list_changed_objects(_get_runs_dir(args), earlier, later)
@@ -271,10 +259,6 @@ def _compare_runs(args: argparse.Namespace) -> CommandResult:
 
 
 def _explain_failure(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli.workflows import saved_runs as commands
-    from clusterspec.reports.text import terminal
-    from clusterspec.runner.evidence.causes import known_causes
-
     with _translate_errors():
         name, runs, results = commands.load_scenario_history(_get_runs_dir(args), args.cluster, args.scenario)
     history = [
@@ -295,21 +279,14 @@ def _explain_failure(args: argparse.Namespace) -> CommandResult:
 
 
 def _write_fleet(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli.workflows import saved_runs as commands
-    from clusterspec.runner.evidence.causes import known_causes
-
     with _translate_errors():
         if getattr(args, "roadmap", None) is not None:
-            from clusterspec.cli.workflows import whole_roadmap
-
             return whole_roadmap.write_roadmap(_get_runs_dir(args), args.roadmap)
         page = commands.write_fleet(_get_runs_dir(args), {cause.slug: cause for cause in known_causes()})
     return CommandResult(str(page), {"report": page})
 
 
 def _import_runs(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli.workflows import saved_runs as commands
-
     with _translate_errors():
         text, new, known = commands.import_runs(_get_runs_dir(args), args.places)
     return CommandResult(text, {"imported": new, "known": known})
@@ -319,8 +296,6 @@ def _write_pins(args: argparse.Namespace) -> CommandResult:
     if parsing.find_inventory_file(args) is None and suites.is_checkout(Path()):
         args.inventory = Path("inventories/lab.toml")
     run.locate_inventory(args)
-    from clusterspec.cli import session
-
     session_result = session.run(
         ["-qq", "--pin-from-run" if args.from_run else "--pin", *session.build_pytest_options(args)]
     )
@@ -329,12 +304,6 @@ def _write_pins(args: argparse.Namespace) -> CommandResult:
 
 def generate_rbac(args: argparse.Namespace) -> CommandResult:
     """Generate least-privilege RBAC roles from the permissions recorded in the lab or in a saved run."""
-    import yaml
-
-    from clusterspec.reports import rbac
-    from clusterspec.target.inventory import load
-    from clusterspec.target.inventory.write import flatten_inventory
-
     if args.save and paths.CHECKOUT is None:
         raise Failure("--save updates deploy/rbac, so it works only in a source checkout")
     if args.run or args.from_run or args.save:

@@ -11,6 +11,10 @@ from clusterspec.cli import garbage, parsing
 from clusterspec.cli.commands import check
 from clusterspec.cli.output import CommandResult, Failure
 from clusterspec.core import suites
+lazy from clusterspec.cli.commands import preflight
+lazy from clusterspec.cli.user_settings import parse_disabled_rules
+lazy from clusterspec.cli.watch import loop
+lazy from clusterspec.core import paths
 
 PROFILES = ("smoke", "readonly", "next-node", "conformance", "disruptive", "bootstrap", "decision", "all")
 _FEATURE_PATH_AFFIXES = r"^(.*/)?(features|steps)/|\.(feature|py)(::.*)?$"
@@ -144,8 +148,6 @@ def build_level_options(args: argparse.Namespace) -> list[str]:
     """Translate ``--strict``, ``--disable`` and ``--verbose`` into pytest options."""
     disabled = frozenset[str]()
     if getattr(args, "disable", None):
-        from clusterspec.cli.user_settings import parse_disabled_rules
-
         disabled = parse_disabled_rules(args.disable)
     return [
         *(["--strict-findings"] if getattr(args, "strict", False) else []),
@@ -184,7 +186,7 @@ def _run_scenarios(args: argparse.Namespace) -> CommandResult:
     if args.preflight or args.watch or args.no_report:  # these save no run
         return _run_pytest(args)
     with garbage.reduce_collection():
-        from clusterspec.cli.attempt import record_attempt
+        from clusterspec.cli.attempt import record_attempt  # noqa: PLC0415 - faster in this block
     with record_attempt(args, Path(args.inventory or suites.INVENTORY).stem, begin=False):
         return _run_pytest(args)
 
@@ -194,15 +196,11 @@ def _run_pytest(args: argparse.Namespace) -> CommandResult:
     if args.watch_timeout is not None and not args.watch:
         raise Failure("--watch-timeout needs --watch")
     if args.preflight and not args.watch:
-        from clusterspec.cli.commands import preflight
-
         return preflight.run_preflight(args)
-    from clusterspec.core import paths
-
     with garbage.reduce_collection():
         # Once pytest runs, its import hook examines every module.
-        import clusterspec.reports.record.recorder  # noqa: F401 # pyright: ignore[reportUnusedImport]
-        from clusterspec.cli import session
+        import clusterspec.reports.record.recorder  # noqa: F401, PLC0415 # pyright: ignore[reportUnusedImport]
+        from clusterspec.cli import session  # noqa: PLC0415
 
     cache = (args.run_dir or paths.default_runs_dir(Path.cwd())).absolute() / ".pytest_cache"
     arguments = [
@@ -215,8 +213,6 @@ def _run_pytest(args: argparse.Namespace) -> CommandResult:
         *([f"--browser-slowmo={args.slowmo}"] if args.slowmo else []),
     ]
     if args.watch:
-        from clusterspec.cli.watch import loop
-
         args.scenarios = args.scenarios or [str(loop.find_suite(args).features)]
         return loop.watch_scenarios(args, [*arguments, *build_selection_options(args)])
     args.scenarios = args.scenarios or args.reset_canary

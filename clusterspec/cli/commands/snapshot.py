@@ -7,6 +7,12 @@ from pathlib import Path
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import check
 from clusterspec.cli.output import CommandResult, Failure
+lazy from clusterspec.check import health
+lazy from clusterspec.cli.discovery.scope import read_permitted_scope
+lazy from clusterspec.core.text import join_with_and, pluralize, sanitize_text
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import LocalVantage
+lazy from clusterspec.target import kubeconfig, vantages
 
 _HELP_DETAILS = """\
 `clusterspec check --snapshot FILE` checks the file on any machine. The file contains names, labels, statuses, warning
@@ -36,13 +42,6 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _run_snapshot(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.check import health
-    from clusterspec.cli.discovery.scope import read_permitted_scope
-    from clusterspec.core.text import join_with_and, pluralize, sanitize_text
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import LocalVantage
-    from clusterspec.target import kubeconfig, vantages
-
     file: Path = args.file
     if str(file) == "-":
         raise Failure("a snapshot cannot be written to standard output: name a file")

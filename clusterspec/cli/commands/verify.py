@@ -10,6 +10,9 @@ import shutil
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import check, run
 from clusterspec.cli.output import CommandResult, Failure
+lazy from clusterspec.cli import attempt
+lazy from clusterspec.cli.workflows import verifying
+lazy from clusterspec.target.inventory.load import describes_cluster
 
 _HELP_DETAILS = """\
 Waits until Flux or Argo CD has applied the revision and the rollouts have finished, then checks the cluster.
@@ -111,8 +114,6 @@ def _parse_pvc(value: str) -> str:
 
 
 def _run_verify(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.cli import attempt
-
     with attempt.record_attempt(args, attempt.name_check_target(args)):
         return _validate_and_verify(args)
 
@@ -132,9 +133,6 @@ def _validate_and_verify(args: argparse.Namespace) -> CommandResult:
         raise Failure(f"--{inventory_options[0]} needs an inventory: pass one with --inventory")
     if args.all_scenarios and args.inventory is None and args.network != check.ALL:
         raise Failure("--all-scenarios needs --network, or an inventory")
-    from clusterspec.cli.workflows import verifying
-    from clusterspec.target.inventory.load import describes_cluster
-
     # An inventory file may contain only check settings, such as accepted findings. Such a file still configures the
     # health check, but must not cause scenarios to run.
     needs_inventory = (

@@ -1,20 +1,23 @@
 """``clusterspec without``: which workloads stop, and which data is gone, if a zone or a node is lost."""
 
-from __future__ import annotations
-
 import argparse
 import sys
 from collections.abc import Iterator
-from typing import TYPE_CHECKING
 
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import check
 from clusterspec.cli.output import CommandResult, Failure, Status
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.nodes.failure_domains import Loss
-    from clusterspec.check.health.snapshot import Snapshot
-    from clusterspec.reports.text.console import Style
+lazy from clusterspec.check import health
+lazy from clusterspec.check.health.nodes import failure_domains
+lazy from clusterspec.check.health.nodes.failure_domains import Loss
+lazy from clusterspec.check.health.secrets.unread import find_unread_secrets
+lazy from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.core.text import join_with_and
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import LocalVantage
+lazy from clusterspec.reports.text import console
+lazy from clusterspec.reports.text.console import Style
+lazy from clusterspec.target import kubeconfig, vantages
 
 _HELP_DETAILS = """\
 examples:
@@ -50,12 +53,6 @@ def add(commands: parsing.Commands) -> None:
 
 
 def _run_without(args: argparse.Namespace) -> CommandResult:
-    from clusterspec.check import health
-    from clusterspec.check.health.nodes import failure_domains
-    from clusterspec.check.health.secrets.unread import find_unread_secrets
-    from clusterspec.core.text import join_with_and
-    from clusterspec.reports.text import console
-
     snapshot = _load_snapshot(args)
     label, has_value, value = str(args.label).partition("=")
     values = [*failure_domains.group_nodes_by_label(snapshot, label)]
@@ -95,11 +92,6 @@ def _get_exit_status(losses: list[Loss]) -> Status:
 
 
 def _load_snapshot(args: argparse.Namespace) -> Snapshot:
-    from clusterspec.check import health
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import LocalVantage
-    from clusterspec.target import kubeconfig, vantages
-
     if args.snapshot and (args.kubeconfig or args.context):
         raise Failure("--snapshot cannot be combined with --kubeconfig or --context")
     if args.snapshot:
@@ -131,8 +123,6 @@ def _load_snapshot(args: argparse.Namespace) -> Snapshot:
 
 
 def _format_loss(loss: Loss, style: Style) -> Iterator[str]:
-    from clusterspec.core.text import join_with_and
-
     yield from style.paragraph(f"without {loss.domain} ({join_with_and([*loss.nodes])}):", "bold", "")
     effects = [*_describe_effects(loss)]
     for effect, description in effects:
@@ -142,8 +132,6 @@ def _format_loss(loss: Loss, style: Style) -> Iterator[str]:
 
 
 def _describe_effects(loss: Loss) -> Iterator[tuple[str, str]]:
-    from clusterspec.core.text import join_with_and
-
     if loss.control_plane:
         yield "stops", f"the control plane, so no pod can be rescheduled: {loss.control_plane}"
     yield from (("stops", f"{workload}: {reason}") for workload, reason in loss.stopped.items())

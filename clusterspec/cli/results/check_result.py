@@ -21,6 +21,8 @@ from clusterspec.reports.evaluation.run_evaluation import RunEvaluation
 from clusterspec.reports.exports import brief, results
 from clusterspec.reports.record.model import CHECK, HEALTH, Run, Scenario
 from clusterspec.reports.text import console
+lazy from clusterspec.check.diagnosis.traced_issues import attach_slug
+lazy from clusterspec.check.websites.checking import mark_down_websites
 
 _LIMITATIONS = ("Only objects, Events and logs were read: no website was requested, and no node was probed.",)
 _LIMITATIONS_WITH_NETWORK = (
@@ -79,8 +81,6 @@ def add_application_overview(run: Run, snapshot: Snapshot) -> Run:
     """Add the application overview, which only the HTML report needs, to the run."""
     applications = overview.list_applications(snapshot, run.scenarios)
     if any(scenario.id not in verdicts.load_health_scenarios() for scenario in run.scenarios):
-        from clusterspec.check.websites.checking import mark_down_websites
-
         applications = tuple(mark_down_websites(applications, run.scenarios))
     return replace(run, applications=applications)
 
@@ -89,8 +89,6 @@ def _add_slugs(scenario: Scenario) -> Scenario:
     """Add known-issue slugs to a scenario's causes, because JSON consumers identify causes by them."""
     if not scenario.diagnosis:
         return scenario
-    from clusterspec.check.diagnosis.traced_issues import attach_slug
-
     causes = tuple(map(attach_slug, scenario.diagnosis))
     names = tuple(dict.fromkeys(name for cause in causes for name in (cause.name, cause.reason)))
     return replace(scenario, diagnosis=causes, causes=names, root=names[0])

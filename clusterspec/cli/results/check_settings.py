@@ -3,19 +3,19 @@
 `check` does not require an inventory file, so one is inferred from the cluster's objects.
 """
 
-from __future__ import annotations
-
 import argparse
 from dataclasses import replace
 from itertools import starmap
 from pathlib import Path
-from typing import TYPE_CHECKING
 
-if TYPE_CHECKING:
-    from clusterspec.check.health import Snapshot
-    from clusterspec.cli.user_settings import UserSettings
-    from clusterspec.cli.workflows.checking import ClusterCheck
-    from clusterspec.target.inventory import ParsedInventory
+lazy from clusterspec.check.health import Snapshot
+lazy from clusterspec.cli.discovery import survey
+lazy from clusterspec.cli.discovery.draft import DiscoverySources
+lazy from clusterspec.cli.user_settings import UserSettings
+lazy from clusterspec.cli.workflows.checking import ClusterCheck
+lazy from clusterspec.target.inventory import InventoryErrors, ParsedInventory
+lazy from clusterspec.target.inventory.cluster import PromisedBackup
+lazy from clusterspec.target.inventory.write import flatten_inventory
 
 
 def discover_settings(
@@ -24,11 +24,6 @@ def discover_settings(
     """Return the flattened inventory. No verdict needs it, so it is discovered only for full JSON output."""
     if args.output != "json" or args.short:
         return {}
-    from clusterspec.cli.discovery import survey
-    from clusterspec.cli.discovery.draft import DiscoverySources
-    from clusterspec.target.inventory import InventoryErrors
-    from clusterspec.target.inventory.write import flatten_inventory
-
     sources = DiscoverySources(check.access.path, check.api.vantage, Path("check.toml").absolute())
     try:
         return flatten_inventory(
@@ -40,8 +35,6 @@ def discover_settings(
 
 def apply_user_settings(inventory: ParsedInventory, owner: UserSettings) -> ParsedInventory:
     """Apply the user's settings to a discovered inventory."""
-    from clusterspec.target.inventory.cluster import PromisedBackup
-
     expectations = owner.expectations
     cluster = replace(
         inventory.cluster,

@@ -19,6 +19,7 @@ from clusterspec.reports.exports import sarif
 from clusterspec.reports.record import model
 from clusterspec.reports.text import columns
 from clusterspec.reports.text.console import Style
+lazy from clusterspec.check.diagnosis import causes
 
 _OFF = "off"
 _NOTE = "note"
@@ -289,8 +290,6 @@ def explain_rule(slug: str) -> CommandResult:
     )
     fields = {"Why": rationale}
     if rule is not None:
-        from clusterspec.check.diagnosis import causes
-
         known_issue = causes.discover()[rule.incident]
         if rule.warns:
             default = "a warning; the check fails only if --against shows that the finding is new"

@@ -20,6 +20,8 @@ from clusterspec.journeys.features.gherkin import FeatureParser
 from clusterspec.lab.faults import catalogue, fault
 from clusterspec.reports import rbac
 from clusterspec.reports.text.console import Style
+lazy from clusterspec.cli.results import step_reference
+lazy from clusterspec.journeys.shared import sentences
 
 _PROFILES = (
     "smoke",
@@ -164,9 +166,6 @@ def _read_pins(inventory: Path | None, scenario_id: str) -> Iterator[str]:
 
 def list_shared_steps() -> CommandResult:
     """List examples of the shared steps, by area."""
-    from clusterspec.cli.results import step_reference
-    from clusterspec.journeys.shared import sentences
-
     sections = {
         area: [example for declaration in declarations for example in declaration.examples]
         for area, declarations in step_reference.group_declarations().items()

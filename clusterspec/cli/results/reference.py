@@ -7,6 +7,7 @@ from clusterspec.core import paths, text
 from clusterspec.core.findings import catalogue, slugs
 from clusterspec.core.findings.rule import Rule
 from clusterspec.core.state import atomic
+lazy from clusterspec.bootstrap.repository.catalogue import read_rule_descriptions
 
 PAGE = paths.ROOT / "docs/check/findings.md"
 _INTRODUCTION = """\
@@ -91,8 +92,6 @@ def render_page() -> str:
 
 
 def _format_repository_checks() -> str:
-    from clusterspec.bootstrap.repository.catalogue import read_rule_descriptions
-
     rows = (
         f"| `{name}` | {title} | {', '.join(slugs.CASES.get(name, ()))} |\n"
         for name, (title, _) in sorted(read_rule_descriptions().items())

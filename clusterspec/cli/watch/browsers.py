@@ -6,15 +6,14 @@ the login, so a rerun starts like a scenario with a shared session in an ordinar
 `KeptBrowsers` owns one `KeptBrowser`, which has a `_KeptContext` for each user. Steps get windows from `KeptWindows`.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable, Generator
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import pytest
+lazy from playwright.sync_api import BrowserContext, Page, StorageState
 
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.screens import Window
@@ -23,9 +22,6 @@ from clusterspec.probes.vantage import Vantage
 from clusterspec.runner.fixtures.user_windows import UserWindows
 from clusterspec.target.resources.browsers import Browsers
 from clusterspec.target.resources.run import RunIdentity
-
-if TYPE_CHECKING:
-    from playwright.sync_api import BrowserContext, Page, StorageState
 
 TESTS_LOGIN = pytest.StashKey[bool]()
 """Whether the running step is about the login itself, so that an earlier rerun's session would prove nothing."""

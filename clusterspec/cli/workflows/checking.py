@@ -1,7 +1,5 @@
 """Steps shared by ``check`` and ``verify``: snapshot the cluster, request its websites and save the run."""
 
-from __future__ import annotations
-
 import argparse
 import contextlib
 import time
@@ -10,7 +8,6 @@ from dataclasses import dataclass, replace
 from datetime import UTC, datetime
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.check.health import Ref, Snapshot
 from clusterspec.check.health.backups import memory
@@ -33,10 +30,15 @@ from clusterspec.target.private_ca import trust_ca
 from clusterspec.target.secret import notify_of_secrets
 from clusterspec.verify import changes
 from clusterspec.verify.changes import Fingerprint, runs
-
-if TYPE_CHECKING:
-    from clusterspec.check.websites.visitor import WebsiteClient
-    from clusterspec.probes.cluster.list_cache import ListCache
+lazy from clusterspec.check.health.logs.requests import ApiLogs, NoLogs
+lazy from clusterspec.check.websites import checking, survey
+lazy from clusterspec.check.websites.visitor import WebsiteClient
+lazy from clusterspec.cli.discovery import login_starts
+lazy from clusterspec.probes.cluster.list_cache import ListCache
+lazy from clusterspec.verify.memory import earlier
+lazy from clusterspec.verify.regressions.checking import compare_with_earlier_run
+lazy from clusterspec.verify.regressions.context import SignalContext
+lazy from clusterspec.verify.regressions.scope import ChangeScope
 
 WORKSTATION = "the operator's workstation"
 
@@ -130,21 +132,15 @@ class ClusterCheck:
 
     def visitor(self) -> WebsiteClient:
         """Return the HTTP client for the website checks."""
-        from clusterspec.check.websites.visitor import WebsiteClient
-
         return WebsiteClient.of(self.api, self._ca_bundle)
 
     def keep_lists(self) -> None:
         """Start caching API list responses, so that each resource kind is requested only once."""
-        from clusterspec.probes.cluster.list_cache import ListCache
-
         self.lists = ListCache(self.namespace)
         self.api = self.api.caching(self.lists)
 
     def check_websites(self, snapshot: Snapshot) -> tuple[Scenario, ...]:
         """Check every published host, its login, and the URLs that worked in the last saved run."""
-        from clusterspec.verify.memory import earlier
-
         return self.websites_since(
             snapshot, earlier.find_last_served_result(self.out, snapshot, self.access.cluster_name)
         )
@@ -160,13 +156,6 @@ class ClusterCheck:
 
         ``before`` and ``after`` describe the change under verification, if any.
         """
-        from clusterspec.check.health.logs.requests import ApiLogs, NoLogs
-        from clusterspec.check.websites import checking, survey
-        from clusterspec.cli.discovery import login_starts
-        from clusterspec.verify.regressions.checking import compare_with_earlier_run
-        from clusterspec.verify.regressions.context import SignalContext
-        from clusterspec.verify.regressions.scope import ChangeScope
-
         site_survey = survey.WebsiteSurvey(snapshot, self.visitor())
         logs = NoLogs() if self._args.no_logs else ApiLogs(self.api.unrecorded(), snapshot)
         context = SignalContext(site_survey, self.api.unrecorded(), logs, ChangeScope(before, after))
@@ -180,8 +169,6 @@ class ClusterCheck:
 
     def check_alerts(self, snapshot: Snapshot) -> Scenario:
         """Read the firing alerts."""
-        from clusterspec.check.websites import checking
-
         return checking.check_alerts(self.api, snapshot, self.owner.accepted)
 
     def record(

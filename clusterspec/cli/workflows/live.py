@@ -13,6 +13,9 @@ from dataclasses import asdict
 from functools import partial
 from pathlib import Path
 
+lazy from rich.console import Console
+lazy from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
+
 from clusterspec.check import health
 from clusterspec.cli.output import CommandResult
 from clusterspec.cli.results import check_result, check_settings
@@ -20,6 +23,9 @@ from clusterspec.cli.user_settings import UserSettings
 from clusterspec.cli.workflows import checking
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.target import kubeconfig
+lazy from clusterspec.check.health.scenarios.facts import summarize_availability
+lazy from clusterspec.cli import temporary_inventory
+lazy from clusterspec.cli.results import findings
 
 
 def check_cluster(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
@@ -49,9 +55,6 @@ def check_cluster(args: argparse.Namespace, owner: UserSettings) -> CommandResul
 
 def check_with_network(args: argparse.Namespace, owner: UserSettings) -> CommandResult:
     """Check the objects, websites and alerts, and then run all applicable read-only scenarios."""
-    from clusterspec.cli import temporary_inventory
-    from clusterspec.cli.results import findings
-
     access = kubeconfig.find(args.kubeconfig, args.context)
     with (
         checking.prepare_check(args, owner.ca_file) as (redactor, ca_bundle),
@@ -72,8 +75,6 @@ def check_with_network(args: argparse.Namespace, owner: UserSettings) -> Command
 
 
 def _list_unavailable_workloads(snapshot: health.Snapshot) -> list[dict[str, object]]:
-    from clusterspec.check.health.scenarios.facts import summarize_availability
-
     return [asdict(workload) for workload in summarize_availability(snapshot).unavailable]
 
 
@@ -84,9 +85,6 @@ def _show_progress(description: str) -> Generator[None]:
         print(description, file=sys.stderr)
         yield
         return
-    from rich.console import Console
-    from rich.progress import Progress, SpinnerColumn, TextColumn, TimeElapsedColumn
-
     columns = SpinnerColumn(), TextColumn("{task.description}", markup=False), TimeElapsedColumn()
     console = Console(stderr=True)
     with Progress(*columns, console=console, transient=True, redirect_stdout=False) as progress:

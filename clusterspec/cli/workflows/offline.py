@@ -18,6 +18,8 @@ from clusterspec.core import paths, text
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.reports.record import gitignore, store
 from clusterspec.reports.record.model import Run
+lazy from clusterspec.reports.publish import PAGE
+lazy from clusterspec.reports.record.recorder import Recorder
 
 
 def check_snapshot(
@@ -82,9 +84,6 @@ def _prepare_example_folder() -> Path:
 
 def _save_run(run: Run, runs_dir: Path) -> tuple[Run, RunEvaluation, Path | None]:
     """Save a run. Return the recorded run, its verdict, and its HTML report if that could be written."""
-    from clusterspec.reports.publish import PAGE
-    from clusterspec.reports.record.recorder import Recorder
-
     recorder = Recorder(runs_dir)
     evaluation, saved = recorder.whole_run(run)
     return recorder.run, evaluation, runs_dir / PAGE if saved else None

@@ -1,17 +1,16 @@
 """The part of ``clusterspec init`` that drafts `[throwaway]` from a repository."""
 
-from __future__ import annotations
-
 import os
 import shlex
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+lazy import tomli_w
 
 from clusterspec.core import userfiles
-
-if TYPE_CHECKING:
-    from clusterspec.bootstrap.throwaway.planning.draft import ThrowawayDraft
-    from clusterspec.target.inventory import ParsedInventory
+lazy from clusterspec.bootstrap.throwaway.planning.draft import ThrowawayDraft, draft_settings
+lazy from clusterspec.cli.discovery import completion
+lazy from clusterspec.target.inventory import ParsedInventory
+lazy from clusterspec.target.inventory.problem import UserError
 
 _COMMAND = ("pytest", "-m", "bootstrap", "--target=throwaway")
 _TRY = "  first run: "
@@ -19,12 +18,8 @@ _TRY = "  first run: "
 
 def draft_table(checkout: Path | None) -> tuple[str, list[str]]:
     """Return the table and the notes; no table for a repository that neither Flux nor Argo CD deploys."""
-    from clusterspec.target.inventory.problem import UserError
-
     if checkout is None:
         return "", []
-    from clusterspec.bootstrap.throwaway.planning.draft import draft_settings
-
     try:
         draft = draft_settings(checkout)
     except UserError as error:
@@ -34,10 +29,6 @@ def draft_table(checkout: Path | None) -> tuple[str, list[str]]:
 
 def draft_without_cluster(checkout: Path, file: Path) -> tuple[str, list[str]]:
     """Return an inventory with only the repository, and the notes. Raises UserError."""
-    import tomli_w
-
-    from clusterspec.bootstrap.throwaway.planning.draft import draft_settings
-
     draft = draft_settings(checkout)
     # A relative path also holds in another checkout, such as that of a pull request.
     head = tomli_w.dumps({"schema": 1, "repository": {"path": os.path.relpath(checkout, file.parent)}})
@@ -59,8 +50,6 @@ def take_command(notes: list[str]) -> list[str]:
 
 def add_to_file(checkout: Path | None, existing: ParsedInventory, file: Path) -> list[str]:
     """Append the table to an inventory that lacks it. Return the notes; none if the file is unchanged."""
-    from clusterspec.cli.discovery import completion
-
     if existing.throwaway is not None or existing.cluster.provider == "lab":
         return []
     table, notes = draft_table(checkout)

@@ -9,8 +9,6 @@
    send notifications, and return the verdict.
 """
 
-from __future__ import annotations
-
 import argparse
 import importlib
 import os
@@ -22,7 +20,6 @@ from concurrent.futures import ThreadPoolExecutor
 from dataclasses import dataclass, replace
 from functools import partial
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.check.health.logs.requests import ApiLogs
 from clusterspec.check.websites import promises
@@ -59,9 +56,12 @@ from clusterspec.verify.settling.watch import ClusterObservation, ClusterReader,
 from clusterspec.verify.verdicts import relevance, verdict, verification_report
 from clusterspec.verify.verdicts.comparison import Comparison
 from clusterspec.verify.verdicts.verdict import Verification
-
-if TYPE_CHECKING:
-    from clusterspec.cli.temporary_inventory import TemporaryInventory
+lazy from clusterspec.cli import temporary_inventory
+lazy from clusterspec.cli.temporary_inventory import TemporaryInventory
+lazy from clusterspec.cli.workflows import verifying_scenarios
+lazy from clusterspec.cli.workflows.notifications import send_result
+lazy from clusterspec.verify.scenario_dependencies import ScenarioDependencies
+lazy from clusterspec.verify.settling import cron_runs, websites
 
 _COMMIT_STATE_BY_VERDICT: dict[str, State] = {"green": "success", "red": "failure", "unknown": "error"}
 
@@ -157,8 +157,6 @@ def run_verification(args: argparse.Namespace) -> CommandResult:
     notes += verification_report.save_conclusion(conclusion, check.out, run_ids, check.redactor)
     notes += request.set_status(name, _COMMIT_STATE_BY_VERDICT[colour], verification.summary)
     if args.notify and inventory:
-        from clusterspec.cli.workflows.notifications import send_result
-
         read_credential = partial(
             credentials.load_secret_value, inventory, read_secret=partial(credentials.read_secret, check.api)
         )
@@ -274,9 +272,6 @@ def _evaluate_change(
     inventory = request.inventory if may_differ and args.profile != "none" else None
     if not (may_run_scenarios and (inventory or discovered)):
         return verification, recorded.page, recorded.run.id
-    from clusterspec.cli import temporary_inventory
-    from clusterspec.cli.workflows import verifying_scenarios
-
     scenario_run = verifying_scenarios.ScenarioRun()
     profile = (args.profile or "conformance") if inventory else "readonly"
     blamed = relevance.list_objects_with_open_problems(comparison, verification.problems)
@@ -323,8 +318,6 @@ def _record_health_check(
 
 
 def _add_scenario_results(evidence: verdict.Evidence, run: Run) -> verdict.Evidence:
-    from clusterspec.verify.scenario_dependencies import ScenarioDependencies
-
     comparison = evidence.look.comparison
     return replace(
         evidence,
@@ -359,8 +352,6 @@ def _run_changed_cron_jobs(
     args: argparse.Namespace, check: ClusterCheck, observation: ClusterObservation
 ) -> list[Scenario]:
     """Run the changed CronJobs, unless the change is only partly applied."""
-    from clusterspec.verify.settling import cron_runs
-
     if observation.pending:
         return []
     cron_jobs = cron_runs.find_changed_cron_jobs(observation.snapshot, observation.comparison)
@@ -377,8 +368,6 @@ def _check_network(
     request: _VerifyRequest, check: ClusterCheck, observation: ClusterObservation, folder: Path
 ) -> tuple[tuple[Scenario, ...], TemporaryInventory | None]:
     """Run the website and alert checks, and discover a temporary inventory in parallel if one is needed."""
-    from clusterspec.verify.settling import websites
-
     args, snapshot, comparison = request.args, observation.snapshot, observation.comparison
     # The URLs that worked in the baseline run, which must still work.
     served = comparison.earlier.last_result(promises.STILL_SERVED) if comparison.earlier else None
@@ -391,8 +380,6 @@ def _check_network(
     check.keep_lists()
 
     def discover_inventory() -> TemporaryInventory:
-        from clusterspec.cli.temporary_inventory import TemporaryInventory
-
         return TemporaryInventory.discover(check, folder)
 
     has_scenarios = (

@@ -8,14 +8,13 @@ from fnmatch import fnmatchcase
 from typing import Any, Self
 
 from yaml.representer import SafeRepresenter
+lazy from pydantic_core import core_schema
 
 _NAMESPACED = re.compile(r"([^\s/]+)/(.+)")  # shop/wiki
 
 
 def build_string_schema(kind: type, read: Callable[[str], object]) -> Any:
     """Return the pydantic schema for a `str` subclass that is serialized as a plain string."""
-    from pydantic_core import core_schema  # noqa: PLC0415 - slow to load, and only saved runs need it
-
     from_text = core_schema.no_info_after_validator_function(read, core_schema.str_schema())
     return core_schema.json_or_python_schema(
         from_text, core_schema.union_schema([core_schema.is_instance_schema(kind), from_text])

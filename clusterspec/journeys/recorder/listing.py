@@ -1,19 +1,14 @@
 """Lists the controls and headings of a page as steps."""
 
-from __future__ import annotations
-
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from clusterspec.journeys.recorder.naming import ListedControl, Replica, wrap_script
 from clusterspec.journeys.recorder.sentences import Step, Value, Writer
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import list_loaded_frames
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.screens import Window
+lazy from clusterspec.probes.browser.screens import Window
 
 MAX_CONTROLS = 150
 _STABLE_SECONDS = 1.0

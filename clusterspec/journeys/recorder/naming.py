@@ -4,23 +4,20 @@ Candidates are tried with the steps' own element search on a replica of the page
 browser. The real page has usually changed by then, as a result of the click.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, Literal, NamedTuple
+from typing import Any, Literal, NamedTuple
+
+lazy from playwright.sync_api import Frame, Page
 
 from clusterspec.journeys.recorder.sentences import Reference, Writer
 from clusterspec.probes.browser import elements, page_secrets
 from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.matches import find_matches
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Frame, Page
 
 _MAX_NAME_LENGTH = 80
 _MAX_NEIGHBOURS = _MAX_SELECTORS = 8

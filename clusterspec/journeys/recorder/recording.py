@@ -1,7 +1,5 @@
 """Records a user's actions in a visible browser until the window is closed."""
 
-from __future__ import annotations
-
 import json
 import re
 import time
@@ -10,7 +8,9 @@ from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from playwright.sync_api import BrowserContext, Frame, Page, Request, ViewportSize
 
 from clusterspec.core.jsonobjects import JsonObject, parse_json_object
 from clusterspec.journeys.recorder.naming import Replica, read_script, wrap_script
@@ -18,9 +18,6 @@ from clusterspec.journeys.recorder.sentences import Step, Writer
 from clusterspec.journeys.recorder.transcript import Event, Transcript
 from clusterspec.probes.browser.data_record import SAFE_METHODS
 from clusterspec.probes.browser.errors import BrowserError
-
-if TYPE_CHECKING:
-    from playwright.sync_api import BrowserContext, Frame, Page, Request, ViewportSize
 
 _POLL_MILLISECONDS = 50
 _HELP_EVERY_POLLS = 10

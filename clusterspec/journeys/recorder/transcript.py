@@ -4,19 +4,14 @@ Each user action is one entry in a list. An event often pops the last entry and 
 and five keystrokes become one "fills in", and two clicks become a double click.
 """
 
-from __future__ import annotations
-
 import base64
 from collections.abc import Callable, Sequence
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from clusterspec.journeys.recorder.sentences import CLICK, SEES, Reference, Step, Trace, Value
 from clusterspec.probes.browser import page_secrets
-
-if TYPE_CHECKING:
-    from clusterspec.journeys.recorder.naming import Replica
+lazy from clusterspec.journeys.recorder.naming import Replica
 
 _FILL, _TYPE, _PRESS = "fills in {} with {}", "types {}", "presses {}"
 _ENTER_SUFFIX = " and presses Enter"

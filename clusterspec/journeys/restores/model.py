@@ -1,18 +1,16 @@
 """Data types for the sources and results of a restore test."""
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from clusterspec.core.findings.ref import Ref
 from clusterspec.core.jsonobjects import JsonObject
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.backups.data import Data
-    from clusterspec.check.health.backups.model import Backup
-    from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.check.health.backups.data import Data
+lazy from clusterspec.check.health.backups.model import Backup
+lazy from clusterspec.check.health.backups.objects import PvcUsers
+lazy from clusterspec.check.health.snapshot import Snapshot
 
 DatabaseEngine = Literal["mariadb", "postgresql"]
 """The supported database engines. "mariadb" includes MySQL, because the same client works for both."""
@@ -38,8 +36,6 @@ class RestoreSource:
     @property
     def applications(self) -> list[Ref]:
         """The workloads that mount the data, excluding CronJobs."""
-        from clusterspec.check.health.backups.objects import PvcUsers
-
         workloads = self.snapshot.derived(PvcUsers).workloads.get(self.data.ref, {})
         return [workload for workload in workloads if workload.kind != "CronJob"]
 

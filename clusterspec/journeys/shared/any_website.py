@@ -2,7 +2,6 @@
 
 The docstrings of the steps are the usage examples that `clusterspec explain` prints.
 """
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 
@@ -11,7 +10,6 @@ from datetime import UTC, datetime, timedelta
 from http import HTTPStatus
 from ipaddress import ip_address
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from pytest_bdd import given, parsers, then
@@ -44,11 +42,11 @@ from clusterspec.probes.web.body_text import body_has_words
 from clusterspec.probes.web.csrf import CSRF_EXPLANATION, is_csrf_rejection
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.pages import Page
-
-if TYPE_CHECKING:
-    from clusterspec.check.websites import checks
-    from clusterspec.check.websites.visitor import WebsiteClient
-    from clusterspec.probes.pki.tls import Handshake
+lazy from clusterspec.check.websites import checks, promises
+lazy from clusterspec.check.websites.visitor import WebsiteClient
+lazy from clusterspec.probes.nameservers import dns, lookup
+lazy from clusterspec.probes.pki import tls
+lazy from clusterspec.probes.pki.tls import Handshake
 
 _DEFAULT_TIMEOUT = "website_answers"
 _POLL_INTERVAL_SECONDS = 10.0
@@ -136,12 +134,8 @@ def _fetch_login(vantage: Vantage, url: str, roots: Path | None, provider: str) 
 def _resolve_addresses(
     vantage: Vantage, sentence: Sentence, name: str, server: str | None
 ) -> tuple[str, ...] | NetworkFailure:
-    from clusterspec.probes.nameservers import lookup
-
     if server is None:
         return lookup.addresses(vantage, sentence.text(name))
-    from clusterspec.probes.nameservers import dns
-
     return lookup.resolve_at_server(vantage, sentence.text(name), *sentence.address(server, dns.PORT))
 
 
@@ -163,8 +157,6 @@ def _has_addresses(resolved: tuple[str, ...] | NetworkFailure, expected: str) ->
 
 
 def _is_valid_for(handshake: Handshake | NetworkFailure, days: int) -> bool:
-    from clusterspec.probes.pki.tls import Handshake
-
     return (
         isinstance(handshake, Handshake)
         and handshake.verified
@@ -313,8 +305,6 @@ def certificate_is_valid(
     vantage, (name, port) = sentence.vantage(place), sentence.address(host, PORT)
     validity = f"is valid for {days} more days" if days else "has not expired"
     with blaming(UNEXPECTED_CERTIFICATE, Ref("Host", "", name)):
-        from clusterspec.probes.pki import tls
-
         eventually(
             lambda: tls.handshake(vantage, name, port, name, trusted_roots),
             lambda handshake: _is_valid_for(handshake, int(days or 0)),
@@ -327,8 +317,6 @@ def certificate_is_valid(
 def _check_host(survey: checks.WebsiteSurvey, name: str) -> tuple[Finding, ...] | str:
     if not survey.hosts:
         return f"no Ingress and no route publishes {name}"
-    from clusterspec.check.websites import checks, promises
-
     findings = checks.check_all_requirements(survey)
     if not findings and not (outcome := checks.check_requirement(survey, promises.HOSTS_RESPOND)).is_decided:
         raise CannotObserve(name, survey.names[name].vantage.name, outcome.undecided[0].why)
@@ -350,8 +338,6 @@ def host_works(
     name, visitor = sentence.text(host), replace(website_visitor, roots=trusted_roots)
     limit = sentence.timeouts(within, _DEFAULT_TIMEOUT)
     with blaming(NONE_EXISTS, Ref("Host", "", name), _PUBLISH_ADVICE):
-        from clusterspec.check.websites import checks
-
         eventually(
             lambda: _check_host(checks.WebsiteSurvey(judged_objects(), visitor, [name]), name),
             lambda findings: findings == (),

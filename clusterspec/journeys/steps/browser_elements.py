@@ -5,7 +5,9 @@ from __future__ import annotations
 from collections.abc import Generator
 from contextlib import contextmanager
 from functools import partial
-from typing import TYPE_CHECKING, cast
+from typing import cast
+
+lazy from playwright.sync_api import ElementHandle, Page
 
 from clusterspec.journeys.steps import placeholders
 from clusterspec.journeys.steps.browser_sessions import BrowserSessions
@@ -14,11 +16,7 @@ from clusterspec.journeys.steps.journey import Journey, SecretWithheld
 from clusterspec.probes.browser.matches import Kind, Match
 from clusterspec.probes.browser.request_guard import RequestGuard
 from clusterspec.probes.web.readings import fold
-
-if TYPE_CHECKING:
-    from playwright.sync_api import ElementHandle, Page
-
-    from clusterspec.probes.browser.screens import Window
+lazy from clusterspec.probes.browser.screens import Window
 
 NEXT_TO = rf"(?: next to {capture_quoted('near')})?"
 ELEMENT = rf"(?P<by_selector>the element )?{capture_quoted('name')}{NEXT_TO}"

@@ -1,15 +1,13 @@
 """Browser steps that open pages, use their controls and read their text."""
 
-from __future__ import annotations
-
 import mimetypes
 import time
 import unicodedata
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import pytest
+lazy from playwright.sync_api import FilePayload
 
 from clusterspec.core import suites
 from clusterspec.journeys.shared.sentences import WITHIN_SUFFIX
@@ -23,9 +21,6 @@ from clusterspec.probes.browser import elements, fresh_loads, interactions, page
 from clusterspec.probes.browser.data_record import Sighting, WritePattern
 from clusterspec.probes.browser.page_text import has_words, may_have_words, read_page_texts, shows_result
 from clusterspec.probes.browser.screens import Screen
-
-if TYPE_CHECKING:
-    from playwright.sync_api import FilePayload
 
 
 @library_step(

@@ -16,10 +16,11 @@ from contextlib import contextmanager
 from dataclasses import dataclass, field, replace
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 from urllib.parse import urljoin, urlsplit
 
 import pytest
+lazy from playwright.sync_api import Locator, Page
 
 from clusterspec.core.findings.blame import attach_finding, blaming
 from clusterspec.core.findings.finding import Finding
@@ -55,9 +56,6 @@ from clusterspec.probes.browser.user_login import LoginRequest
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.outcomes import CannotObserve, CleanupFailed, NetworkFailure
 from clusterspec.probes.waiting import NeverHappened, Timeouts
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Locator, Page
 
 UNEXPECTED_PAGE = Rule(
     "UnexpectedPage",

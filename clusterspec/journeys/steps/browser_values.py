@@ -6,7 +6,8 @@ import re
 import time
 from collections.abc import Iterator
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.journeys.shared.sentences import WITHIN_SUFFIX
 from clusterspec.journeys.steps import placeholders
@@ -23,9 +24,6 @@ from clusterspec.probes.browser.matches import has_row
 from clusterspec.probes.browser.page_text import ELEMENT_EDGE, list_loaded_frames, read_page_texts
 from clusterspec.probes.browser.screens import Screen
 from clusterspec.target.inventory.users import get_origin
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 _SAVED_AS = (
     rf"is saved as (?P<secret>the secret )?{capture_quoted('save_as')}(?: for {capture_quoted('host')})?"

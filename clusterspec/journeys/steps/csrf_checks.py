@@ -8,12 +8,9 @@ from __future__ import annotations
 
 import re
 from collections.abc import Sequence
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.web.csrf import is_csrf_message
-
-if TYPE_CHECKING:
-    from clusterspec.journeys.steps.comparisons import Comparison
+lazy from clusterspec.journeys.steps.comparisons import Comparison
 
 CSRF_ADVICE = (
     "send a CSRF token, or use basic authentication or an API token. To expect this rejection, check its message "

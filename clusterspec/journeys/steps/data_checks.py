@@ -5,8 +5,9 @@ from __future__ import annotations
 import re
 import time
 from collections.abc import Iterator, Sequence
-from typing import TYPE_CHECKING
 from urllib.parse import unquote, urlsplit
+
+lazy from playwright.sync_api import Locator
 
 from clusterspec.core.findings.finding import Finding
 from clusterspec.core.findings.ref import Ref
@@ -19,13 +20,9 @@ from clusterspec.probes.browser import data_verdicts, fresh_loads, interactions,
 from clusterspec.probes.browser.page_text import has_words
 from clusterspec.probes.browser.session import host_of, strip_query
 from clusterspec.probes.browser.urls import format_url
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Locator
-
-    from clusterspec.probes.browser.data_record import DataRecord, Sighting
-    from clusterspec.probes.browser.refused_writes import Refusal
-    from clusterspec.probes.browser.screens import Window
+lazy from clusterspec.probes.browser.data_record import DataRecord, Sighting
+lazy from clusterspec.probes.browser.refused_writes import Refusal
+lazy from clusterspec.probes.browser.screens import Window
 
 WRITE_FAILED = Rule(
     "WriteFailed",

@@ -6,16 +6,14 @@ For example, `[?name=='a&b']` finds nothing in `[{"name": "a&amp;b"}]`, and woul
 from __future__ import annotations
 
 from collections.abc import Callable
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 import jmespath
 from jmespath.exceptions import JMESPathTypeError
 from jmespath.visitor import TreeInterpreter
 
 from clusterspec.probes.web.readings import decode_fully
-
-if TYPE_CHECKING:
-    from clusterspec.journeys.steps.comparisons import Comparison
+lazy from clusterspec.journeys.steps.comparisons import Comparison
 
 OTHER_SPELLING = "the text is there in another spelling"
 

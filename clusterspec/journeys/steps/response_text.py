@@ -9,15 +9,12 @@ and `require_readable` also for a compressed one.
 from __future__ import annotations
 
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from clusterspec.journeys.steps.field_filters import selects_other_spelling
 from clusterspec.probes.web.body_text import body_contains, list_decodings, require_complete, require_readable
 from clusterspec.probes.web.readings import decode_utf8, search_readings, simplify_typography
-
-if TYPE_CHECKING:
-    from clusterspec.journeys.steps.comparisons import Comparison
-    from clusterspec.probes.web.http import Response
+lazy from clusterspec.journeys.steps.comparisons import Comparison
+lazy from clusterspec.probes.web.http import Response
 
 _POSITIVE_VERBS = {"is not": "is", "does not contain": "contains", "does not match": "matches"}
 """The positive counterpart of each negative verb."""

@@ -11,6 +11,7 @@ from pathlib import Path
 
 from clusterspec.lab.artifacts.system_path import SystemPath
 from clusterspec.target.programs import cache
+lazy from clusterspec.lab.artifacts import system as systems
 
 PROGRAMS = (
     *("certutil", "chromium", "chromium-headless-shell", "conntrack", "containerd", "ctr", "curl"),
@@ -42,8 +43,6 @@ def provide(system: Path, root: Path, *, is_partial: bool = False) -> None:
         and all((folder(root) / name).exists() for name in PROGRAMS)
     ):
         return
-    # Import lazily: every run imports this module, but only builds need `system`.
-    from clusterspec.lab.artifacts import system as systems  # noqa: PLC0415
 
     def make(entry: Path) -> None:
         (entry / "bin").mkdir()

@@ -4,22 +4,16 @@ On the platform a generator and a Secret replicator do this. The values never ap
 a log.
 """
 
-from __future__ import annotations
-
 import base64
 import secrets
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable, Mapping
 
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.probes.cluster.kubeapi import format_api_error
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.target.secret import Secret
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _CREATED, _CONFLICT = 201, 409
 

@@ -1,11 +1,9 @@
 """Creates a Git repository before Gitea's first backup, so that the restore test has one to compare."""
 
-from __future__ import annotations
-
 import json
 from datetime import UTC, datetime
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable
 
 from clusterspec.core import text
 from clusterspec.core.jsonobjects import parse_json_object
@@ -15,11 +13,7 @@ from clusterspec.probes.oidc.relying_party import Access, basic_auth_header
 from clusterspec.probes.web import http
 from clusterspec.target import credentials
 from clusterspec.target.secret import Secret
-
-if TYPE_CHECKING:
-    from collections.abc import Callable
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _NAME = "handbook"
 _MIN_AGE_SECONDS = 8

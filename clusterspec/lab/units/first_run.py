@@ -1,15 +1,10 @@
 """A gate for the lab's CronJobs, which starts the first Job without waiting for the schedule."""
 
-from __future__ import annotations
-
 import secrets
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.target.gates import Gate
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def success_gate(namespace: str, name: str) -> Gate[Lab]:

@@ -4,15 +4,10 @@ Flux cannot build a Kustomization that lists this ConfigMap in `postBuild.substi
 exists. The Kustomization therefore waits for the unit, just as `dependsOn` makes it wait for another Kustomization.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 SUFFIX = "-outputs"
 

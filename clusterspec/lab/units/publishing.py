@@ -1,21 +1,16 @@
 """Check that clients can reach a service at its public hostname."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.lab.units import readiness
 from clusterspec.lab.units.layer_01_infrastructure import acme
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import fail_if_stalled
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
-    from clusterspec.probes.outcomes import NetworkFailure
-    from clusterspec.probes.vantage import NamespaceVantage
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.probes.outcomes import NetworkFailure
+lazy from clusterspec.probes.vantage import NamespaceVantage
 
 
 def internet_vantage(lab: Lab) -> NamespaceVantage:

@@ -1,18 +1,12 @@
 """A gate for lab workloads: the newest pod template is rolled out and all replicas are ready."""
 
-from __future__ import annotations
-
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING
+lazy from collections.abc import Sequence
 
 from clusterspec.probes.kubernetes import Workload, pods, workloads
 from clusterspec.target.gates import Gate
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from clusterspec.lab.lab import Lab
-    from clusterspec.probes.cluster.kubeobjects import Pod
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.probes.cluster.kubeobjects import Pod
 
 CRASH_LOOP_RESTARTS, CRASH_LOOP_MAX_POD_AGE = 5, timedelta(minutes=10)
 """The restart count from which a pod counts as crash-looping, and the maximum age of such a pod.

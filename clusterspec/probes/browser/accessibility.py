@@ -1,12 +1,11 @@
 """Read a page's accessibility tree, and suggest the controls in it that resemble a name."""
 
-from __future__ import annotations
-
 import difflib
 import json
 import re
 from contextlib import suppress
-from typing import TYPE_CHECKING
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.core.redaction import excerpts
 from clusterspec.probes import deadlines
@@ -14,11 +13,7 @@ from clusterspec.probes.browser import page_secrets
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import list_loaded_frames
 from clusterspec.probes.browser.urls import format_url
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.matches import Kind
+lazy from clusterspec.probes.browser.matches import Kind
 
 _CLICKABLE = ("button", "link", "tab", "menuitem", "option", "checkbox", "radio", "switch", "treeitem")
 _ROLES: dict[Kind, tuple[str, ...]] = {

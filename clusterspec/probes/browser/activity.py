@@ -1,7 +1,5 @@
 """Record a window's alerts, toasts and failed requests as they appear. Most are gone when a later step times out."""
 
-from __future__ import annotations
-
 import re
 import time
 from collections import deque
@@ -9,7 +7,17 @@ from collections.abc import Generator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
+
+lazy from playwright.sync_api import (
+    BrowserContext,
+    ConsoleMessage,
+    Page,
+    Request,
+    Response,
+    WebError,
+    WebSocket,
+)
 
 from clusterspec.core.redaction import excerpts
 from clusterspec.probes.browser.data_record import SOCKET, Alert, DataRecord, Write
@@ -18,17 +26,6 @@ from clusterspec.probes.browser.page_observer import OBSERVER_SCRIPT
 from clusterspec.probes.browser.page_text import list_loaded_frames
 from clusterspec.probes.browser.write_watcher import WriteWatcher, read_body
 from clusterspec.probes.web.error_text import extract_error_text, is_error_document
-
-if TYPE_CHECKING:
-    from playwright.sync_api import (
-        BrowserContext,
-        ConsoleMessage,
-        Page,
-        Request,
-        Response,
-        WebError,
-        WebSocket,
-    )
 
 _HAS_CHANGED_SCRIPT = """([key, since]) => (window[Symbol.for("clusterspec")]?.[key] ?? since) >= since"""
 _REPORT = re.compile(

@@ -1,23 +1,18 @@
 """Read a page's error messages and main content, and detect whether the page denies access."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
 from dataclasses import dataclass, replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.core.redaction import excerpts
 from clusterspec.probes.browser import forms
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.web.csrf import is_csrf_message
 from clusterspec.probes.web.readings import simplify_typography
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.screens import Control, Screen
+lazy from clusterspec.probes.browser.screens import Control, Screen
 
 MAX_DENIAL_LENGTH = 400
 """The maximum length of a denial page with HTTP 200. A longer page merely mentions a denial."""

@@ -3,14 +3,9 @@
 If the form is submitted first, the validation's response can arrive later and replace the new session cookie.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from playwright.sync_api import ElementHandle
 
 from clusterspec.probes.browser.errors import BrowserError
-
-if TYPE_CHECKING:
-    from playwright.sync_api import ElementHandle
 
 # Returns a function that ends the observation and waits for the timers that typing has started. Shorter timers only
 # schedule rendering, and longer ones measure inactivity.

@@ -4,15 +4,10 @@ A name must match completely, so that "Delete" never clicks "Delete account". Ca
 colon, asterisk or keyboard shortcut are ignored.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from playwright.sync_api import FilePayload, Locator, Page
 
 from clusterspec.probes.browser import matches
 from clusterspec.probes.browser.page_text import has_words, read_page_texts
-
-if TYPE_CHECKING:
-    from playwright.sync_api import FilePayload, Locator, Page
 
 type Kind = matches.Kind
 

@@ -9,14 +9,11 @@ from __future__ import annotations
 import re
 from collections.abc import Collection, Sequence
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.web.csrf import is_csrf_message
 from clusterspec.probes.web.readings import simplify_typography
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.screens import Control, Screen
+lazy from clusterspec.probes.browser.screens import Control, Screen
 
 
 def _compile_words(pattern: str) -> re.Pattern[str]:

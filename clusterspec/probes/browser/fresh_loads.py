@@ -1,23 +1,19 @@
 """Notes what a page shows, and loads it again in another tab to learn what the server has."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import unquote_plus, urlsplit
+
+lazy from playwright.sync_api import Page, Request, Route
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser import rows
 from clusterspec.probes.browser.data_record import SAFE_METHODS, DataRecord, FreshLoad, Sighting
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import ELEMENT_EDGE, has_words, read_page_texts
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page, Request, Route
-
-    from clusterspec.probes.browser.screens import Window
+lazy from clusterspec.probes.browser.screens import Window
 
 _QUIET_SECONDS, _MAX_SECONDS, _POLL_MILLISECONDS = 1.5, 15.0, 100
 _COPY_STORAGE_SCRIPT = """() => `if (location.origin === ${JSON.stringify(location.origin)})

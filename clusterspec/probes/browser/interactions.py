@@ -4,13 +4,13 @@ A working user journey must pass, so an action fails only on conclusive evidence
 ineffective, such as a click on plain text, waits for the page to react.
 """
 
-from __future__ import annotations
-
 import re
 import time
 from collections.abc import Callable, Generator
 from contextlib import contextmanager, suppress
-from typing import TYPE_CHECKING, Literal, cast
+from typing import Literal, cast
+
+lazy from playwright.sync_api import ElementHandle, FilePayload, Locator, Page
 
 from clusterspec.core.redaction import excerpts
 from clusterspec.probes import deadlines
@@ -22,12 +22,8 @@ from clusterspec.probes.browser.page_checks import PageCheck
 from clusterspec.probes.browser.page_secrets import Field
 from clusterspec.probes.browser.page_text import has_words, list_loaded_frames
 from clusterspec.probes.browser.urls import format_url
-
-if TYPE_CHECKING:
-    from playwright.sync_api import ElementHandle, FilePayload, Locator, Page
-
-    from clusterspec.probes.browser.matches import Kind
-    from clusterspec.probes.browser.screens import Screen, Window
+lazy from clusterspec.probes.browser.matches import Kind
+lazy from clusterspec.probes.browser.screens import Screen, Window
 
 QUIET_SECONDS = 2.0
 """How long to wait for a loaded page to show an optional element, or to react to an action."""

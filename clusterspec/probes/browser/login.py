@@ -4,11 +4,9 @@
 `probes.browser.outcomes`.
 """
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Landed, Refused, SignedIn, Stuck
@@ -21,10 +19,8 @@ from clusterspec.probes.browser.session import (
 )
 from clusterspec.probes.browser.site import report_stuck
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.providers import Provider
-    from clusterspec.probes.browser.site import Pages, Site
+lazy from clusterspec.probes.browser.providers import Provider
+lazy from clusterspec.probes.browser.site import Pages, Site
 
 Outcome = Landed | Refused | Stuck | NetworkFailure
 

@@ -1,19 +1,14 @@
 """Sign out of any application through its own sign-out control."""
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
-from typing import TYPE_CHECKING
+
+lazy from playwright.sync_api import Locator, Page
 
 from clusterspec.probes.browser import forms
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.oidc import offers
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Locator, Page
-
-    from clusterspec.probes.browser.screens import Control, Screen
+lazy from clusterspec.probes.browser.screens import Control, Screen
 
 _LABEL = re.compile(r"^\W*(?:sign|log)[ -]?(?:out|off)\W*$", re.IGNORECASE)
 _LINK = ", ".join(f"a[href$='/{word}' i]" for word in ("logout", "signout", "sign_out", "sign-out"))

@@ -3,14 +3,11 @@
 Each `explain_…` function returns why its condition does not hold, or "" if it holds.
 """
 
-from __future__ import annotations
-
 import html
 import re
 from collections.abc import Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.browser import forms
@@ -26,10 +23,7 @@ from clusterspec.probes.browser.session import host_and_port_of, strip_query
 from clusterspec.probes.web import barriers
 from clusterspec.probes.web.csrf import CSRF_EXPLANATION, is_csrf_message
 from clusterspec.probes.web.login_forms import LOGIN_WORDS, Layout, parse_layout
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.screens import Screen, Window
-
+lazy from clusterspec.probes.browser.screens import Screen, Window
 
 STILL_LOADING = "the page is still loading"
 _LOGIN_PAGE_EXTRAS = re.compile(r"account|register|sign.?up|language|theme", re.IGNORECASE)

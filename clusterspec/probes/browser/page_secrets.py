@@ -4,12 +4,12 @@ Hidden are the run's known secrets, text with the shape of a credential, words t
 secret fields.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable, Iterable, Iterator, Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
+
+lazy from playwright.sync_api import Frame, Page
 
 from clusterspec.core.redaction import excerpts, names
 from clusterspec.core.redaction.shapes import redact_patterns
@@ -18,9 +18,6 @@ from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import list_loaded_frames
 from clusterspec.probes.browser.urls import UNIQUE_VALUE
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Frame, Page
 
 _MARKER = "(not shown)"
 _ANY_MARKER = re.compile(r"(?:\[redacted[^\]\n]*\]|\(not shown\))+")

@@ -1,15 +1,12 @@
 """Read all the text that a page displays, and search it for whole words in any case."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterator
-from typing import TYPE_CHECKING, cast
+from typing import cast
+
+lazy from playwright.sync_api import Frame, Page
 
 from clusterspec.probes.web.readings import collapse_spaces, fold, list_readings, simplify_typography
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Frame, Page
 
 ELEMENT_EDGE = "\ue000"
 """Marks where an inline element begins or ends. Only its style decides whether that separates two words."""

@@ -1,23 +1,18 @@
 """Remember the tokens with which a page authenticates its own requests, so that HTTP steps can do the same."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Callable
 from contextlib import suppress
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
+
+lazy from playwright.sync_api import BrowserContext, Page, Request, Response, WebSocket
 
 from clusterspec.core.redaction import names
 from clusterspec.core.text import encode_base64
 from clusterspec.probes.browser.errors import BrowserError
-
-if TYPE_CHECKING:
-    from playwright.sync_api import BrowserContext, Page, Request, Response, WebSocket
-
-    from clusterspec.probes.browser.login_engine.request import LoginRequest
-    from clusterspec.probes.browser.screens import Window
+lazy from clusterspec.probes.browser.login_engine.request import LoginRequest
+lazy from clusterspec.probes.browser.screens import Window
 
 _NAMED_TOKEN = re.compile(r'token="([^"]+)"', re.IGNORECASE)
 _SOCKET_TOKEN = re.compile(r'"access_?token"\s*:\s*"([\w.~+/=-]+)"', re.IGNORECASE)

@@ -4,19 +4,15 @@ The browser may compete for CPU with the lab. On two CPUs shared with the lab an
 took up to 77 s, but its OIDC authorization code expires after 60 s.
 """
 
-from __future__ import annotations
-
 import os
 from contextlib import contextmanager, suppress
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Generator
+
+lazy from playwright.sync_api import Browser
 
 from clusterspec.probes.browser.errors import BrowserError
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-
-    from playwright.sync_api import Browser
 
 NICE = -7
 """The browser's nice value, which gives about 5 times the default CPU weight.

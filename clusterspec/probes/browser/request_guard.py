@@ -4,20 +4,17 @@ Checking the page's URL is not enough: a form may post to another host, and a 30
 there. Playwright's routes do not see redirects, so this module uses the Fetch domain of the DevTools protocol.
 """
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import parse_qsl, unquote, unquote_plus, urlsplit
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.core.text import decode_base64
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.session import strip_query
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 
 class RequestGuard:

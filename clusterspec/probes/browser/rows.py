@@ -3,21 +3,17 @@
 A common ancestor proves nothing: an error message and the only row of a list have one too.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Sequence
 from contextlib import suppress
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from playwright.sync_api import Locator, Page
 
 from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import list_loaded_frames
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Locator, Page
-
-    from clusterspec.probes.browser.data_record import Place
+lazy from clusterspec.probes.browser.data_record import Place
 
 DELETION = re.compile(
     r"delet|remov|trash|destroy|discard|erase|purge|wipe|revoke|uninstall|(?<![a-z])(?:del|drop|bin)(?![a-z]|-?down)"

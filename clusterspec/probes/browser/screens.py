@@ -3,23 +3,19 @@
 Hidden elements are ignored, because login pages have hidden fields for password managers.
 """
 
-from __future__ import annotations
-
 import time
 from collections import Counter, deque
 from contextlib import suppress
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+
+lazy from playwright.sync_api import ElementHandle, JSHandle, Page, Request, Response
 
 from clusterspec.probes.browser.activity import PageActivity
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.session import host_of, strip_query
-
-if TYPE_CHECKING:
-    from playwright.sync_api import ElementHandle, JSHandle, Page, Request, Response
-
-    from clusterspec.probes.browser.session import Visitor
+lazy from clusterspec.probes.browser.session import Visitor
 
 _WEBAUTHN_DETECTION_SCRIPT = """(() => {
     for (const method of navigator.credentials ? ["get", "create"] : []) {

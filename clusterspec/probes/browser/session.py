@@ -4,14 +4,24 @@ Each visitor has its own cookies and storage. Its traffic goes through a local S
 from a vantage point. The browser keeps all its files in one directory.
 """
 
-from __future__ import annotations
-
 import os
 import re
 from contextlib import contextmanager, nullcontext, suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Self, cast
+from typing import Self, cast
 from urllib.parse import urlsplit
+lazy from collections.abc import Generator, Iterator
+lazy from pathlib import Path
+
+lazy from playwright.sync_api import Browser as Chromium
+lazy from playwright.sync_api import (
+    BrowserContext,
+    ConsoleMessage,
+    Page,
+    Playwright,
+    StorageState,
+    sync_playwright,
+)
 
 from clusterspec.core import extras
 from clusterspec.core.redaction import excerpts
@@ -28,15 +38,7 @@ from clusterspec.probes.outcomes import (
     Untrusted,
     record_timeout,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Iterator
-    from pathlib import Path
-
-    from playwright.sync_api import Browser as Chromium
-    from playwright.sync_api import BrowserContext, ConsoleMessage, Page, Playwright, StorageState
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 PAGE_TIMEOUT_SECONDS = 60.0
 """The timeout for a page to load or an element to appear. The Vault UI took over 20 s on a busy machine."""
@@ -274,8 +276,6 @@ class Browser:
             return self._chromium
         if missing_extra_message := extras.describe_missing("browser"):
             raise CannotObserve("anything in a browser", "this machine", missing_extra_message)
-        from playwright.sync_api import sync_playwright  # noqa: PLC0415 - an optional dependency
-
         if problem := launch.describe_obstacle(headed=self._headed):
             raise CannotObserve("anything in a browser", "this machine", problem)
         if self._playwright is None:

@@ -7,19 +7,16 @@ from __future__ import annotations
 
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, cast
 from urllib.parse import urlsplit
+lazy from collections.abc import Generator, Mapping
+
+lazy from playwright.sync_api import Cookie, Page
 
 from clusterspec.probes.browser.outcomes import Stuck
 from clusterspec.probes.browser.session import strip_query
-
-if TYPE_CHECKING:
-    from collections.abc import Generator, Mapping
-
-    from playwright.sync_api import Cookie, Page
-
-    from clusterspec.core.jsonobjects import JsonObject
-    from clusterspec.probes.browser.outcomes import Greeted, Refused
+lazy from clusterspec.core.jsonobjects import JsonObject
+lazy from clusterspec.probes.browser.outcomes import Greeted, Refused
 
 OK, UNAUTHORIZED, FORBIDDEN = 200, 401, 403
 _FETCH_SCRIPT = """async ([url, method, headers, body]) => {

@@ -4,15 +4,14 @@ Hostnames are resolved at the vantage point too (RFC 1928, CONNECT with a domain
 this process's browser, so it listens on loopback. `close` stops the proxy and its threads.
 """
 
-from __future__ import annotations
-
 import contextlib
 import ipaddress
 import selectors
 import socket
 import struct
 import threading
-from typing import TYPE_CHECKING, cast
+from typing import cast
+lazy from collections.abc import Mapping
 
 from clusterspec.probes import contacts, deadlines
 from clusterspec.probes.outcomes import (
@@ -23,11 +22,7 @@ from clusterspec.probes.outcomes import (
     Unreachable,
     classify,
 )
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 LOOPBACK = "127.0.0.1"
 MAX_CONNECTIONS = 64

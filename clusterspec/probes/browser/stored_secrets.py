@@ -3,15 +3,11 @@
 A setting that is mistaken for a secret would be redacted everywhere, and would suppress screenshots that show it.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+
+lazy from playwright.sync_api import Cookie
 
 from clusterspec.core.redaction import names
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Cookie
 
 _LONG_COOKIE_LENGTH = 24
 _OPAQUE_VALUE = re.compile(r"(?=.*[\dA-Z])[\w.+/=%:|~-]{16,}")

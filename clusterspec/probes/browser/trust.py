@@ -4,20 +4,15 @@ Chromium also trusts its built-in roots, which cannot be removed. `verify_host_c
 TLS handshake to check a host's certificate against the given roots only.
 """
 
-from __future__ import annotations
-
 import shutil
 import subprocess
 from functools import cache
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Untrusted
 from clusterspec.probes.pki import authorities, tls
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 NSS_DATABASES = (Path(".pki/nssdb"), Path(".local/share/pki/nssdb"))
 """The NSS database paths relative to Chromium's HOME. The first is the legacy path and takes precedence."""

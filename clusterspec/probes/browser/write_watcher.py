@@ -1,15 +1,15 @@
 """Enters the writes of a window in a `DataRecord`, whether a page, a worker or a WebSocket sends them."""
 
-from __future__ import annotations
-
 import json
 import re
 import time
 from collections.abc import Callable, Mapping
 from contextlib import suppress
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urljoin
+
+lazy from playwright.sync_api import BrowserContext, Request, Response, WebSocket
 
 from clusterspec.core.jsonobjects import mapping_or_empty, parse_json
 from clusterspec.probes.browser.data_record import SAFE_METHODS, SOCKET, DataRecord, Write
@@ -18,9 +18,6 @@ from clusterspec.probes.browser.urls import format_url
 from clusterspec.probes.web import barriers
 from clusterspec.probes.web.error_text import is_error_document
 from clusterspec.probes.web.login_forms import parse_layout
-
-if TYPE_CHECKING:
-    from playwright.sync_api import BrowserContext, Request, Response, WebSocket
 
 _MAX_BODY_LENGTH = 50_000
 _SAME_METHOD_REDIRECTS = frozenset({HTTPStatus.TEMPORARY_REDIRECT, HTTPStatus.PERMANENT_REDIRECT})

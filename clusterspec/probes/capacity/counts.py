@@ -1,11 +1,8 @@
 """Measures usage against limits: quotas, pods per node, IP addresses, node ports, ConfigMaps and etcd."""
 
-from __future__ import annotations
-
 from collections import Counter
 from collections.abc import Iterator, Mapping, Sequence
 from ipaddress import IPv4Network, ip_address, ip_network
-from typing import TYPE_CHECKING
 
 from clusterspec.core.findings.ref import Ref
 from clusterspec.core.findings.rule import Rule
@@ -23,9 +20,7 @@ from clusterspec.core.kube.quantities import parse_quantity
 from clusterspec.probes.capacity.levels import BYTES_UNIT, Level
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.etcd import Status
+lazy from clusterspec.probes.cluster.etcd import Status
 
 ETCD_NEARLY_FULL = Rule(
     "EtcdNearlyFull",

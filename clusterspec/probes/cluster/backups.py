@@ -3,12 +3,9 @@
 Functions raise CannotObserve if the data cannot be read.
 """
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING
 
 from cronsim import CronSim, CronSimError
 
@@ -17,10 +14,8 @@ from clusterspec.core.kube.conditions import get_condition
 from clusterspec.core.kube.status import parse_timestamp
 from clusterspec.core.text import take_start
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Vantage
 
 SNAPSHOT_DIR = "/snapshots"
 """The folder of the snapshots in the pods of the CronJobs. File names sort by time."""

@@ -6,14 +6,13 @@ translates version 5 of the protocol. This module therefore uses version 4, whic
 close the program's input, so the program gets no input.
 """
 
-from __future__ import annotations
-
 import contextlib
 import re
 import time
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
+lazy from collections.abc import Sequence
 
 import websocket
 
@@ -23,12 +22,8 @@ from clusterspec.probes.cluster import websockets
 from clusterspec.probes.network import relay
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from clusterspec.core.findings.ref import Ref
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.core.findings.ref import Ref
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _STDOUT, _STDERR, _STATUS = b"\x01", b"\x02", b"\x03"
 """Each WebSocket message starts with its channel byte."""

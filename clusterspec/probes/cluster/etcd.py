@@ -5,18 +5,14 @@ from __future__ import annotations
 import json
 import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import read_json_object
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 ETCD_PORT = 2379
 """The port for clients."""

@@ -12,7 +12,8 @@ import socket
 import ssl
 import threading
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Sequence
 
 import websocket
 from urllib3.util.ssltransport import SSLTransport
@@ -21,12 +22,8 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.probes import contacts, deadlines
 from clusterspec.probes.cluster import rights, websockets
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Sequence
-
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Completed
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Completed
 
 _DATA, _ERROR = b"\x00", b"\x01"
 """Each WebSocket message starts with its channel byte. A channel's first message holds only the port number."""

@@ -5,7 +5,6 @@ error, as in "the nodes". The official client makes the connections. Its models 
 invalid objects, which the checks must be able to see. Its dynamic client is not used either, because it would add
 discovery requests to every connection.
 """
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 
@@ -16,8 +15,10 @@ import time
 from functools import partial
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode
+lazy import socket
+lazy from collections.abc import Mapping
 
 import urllib3
 
@@ -38,13 +39,9 @@ from clusterspec.probes.network.pools import ConnectionReuse, TimeLimitedVantage
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, TimedOut, Truncated, classify
 from clusterspec.probes.waiting import pause
 from clusterspec.probes.web.bodies import LimitExceeded, parse_json
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Mapping
-
-    from clusterspec.probes.cluster.list_cache import ListCache
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster import kubeauth, kubeclient
+lazy from clusterspec.probes.cluster.list_cache import ListCache
+lazy from clusterspec.probes.vantage import Vantage
 
 PAGE_SIZE = 500
 """Objects per page of a list."""
@@ -103,8 +100,6 @@ class Api:
             OutsideTheLab: the kubeconfig belongs to a lab, but `vantage` is outside its network.
 
         """
-        from clusterspec.probes.cluster import kubeauth, kubeclient
-
         self.vantage = vantage
         try:
             self._limits = request_timeout.resolve_limits(timeout)
@@ -136,8 +131,6 @@ class Api:
 
     def _sign_in(self, *_: object) -> str:
         """Pass the user's current credential to the client. Return the Authorization header, or ""."""
-        from clusterspec.probes.cluster import kubeauth
-
         try:
             credential = kubeauth.get_credential(self._access, self._plugin_wait_seconds)
         except kubeauth.NoCredential as error:
@@ -279,8 +272,6 @@ class Api:
             pause(seconds)
             reply = self._send(method, path, what, body, headers)
         if not isinstance(reply, NetworkFailure) and reply.status == HTTPStatus.UNAUTHORIZED:
-            from clusterspec.probes.cluster import kubeauth
-
             kubeauth.invalidate_credential(self._access)
         return reply
 
@@ -291,8 +282,6 @@ class Api:
             CannotObserve: it could not be opened.
 
         """
-        from clusterspec.probes.cluster import kubeauth, kubeclient
-
         authorization = self._sign_in()
         sent.announce_request({"authorization": authorization}, None)
         try:

@@ -3,19 +3,14 @@
 The list functions read all namespaces if `namespace` is "". See also `probes.kubernetes`.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.core.kube.fields import namespace_and_name
 from clusterspec.core.kube.rollouts import RolloutStatus
 from clusterspec.core.kube.status import is_condition_true, parse_timestamp
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _ROLE_LABEL_PREFIX = "node-role.kubernetes.io/"
 _EXCLUDE_FROM_LB_LABEL = "node.kubernetes.io/exclude-from-external-load-balancers"

@@ -1,20 +1,16 @@
 """Reads Events, Leases, node metrics and the cluster's unique id. See also `probes.kubernetes`."""
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
-
-from __future__ import annotations
 
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+lazy from decimal import Decimal
+
+lazy from kubernetes import utils as kubernetes_utils
 
 from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.core.kube.status import count_occurrences, parse_timestamp
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from decimal import Decimal
-
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _NEVER = datetime.min.replace(tzinfo=UTC)
 
@@ -99,9 +95,7 @@ def _parse_node_metrics(item: JsonObject) -> NodeMetrics:
 
 
 def _parse_quantity(text: str) -> Decimal:
-    import kubernetes.utils
-
-    return cast("Any", kubernetes.utils).parse_quantity(text)
+    return cast("Any", kubernetes_utils).parse_quantity(text)
 
 
 def _parse_event(item: JsonObject) -> Event:

@@ -4,7 +4,6 @@ A lab runs in network namespaces and uses the same IP addresses and hostnames as
 outside those namespaces could reach the real cluster. A lab is recognized by its cluster CA, which is in every copy
 of the kubeconfig, for any user, and in every file that the kubeconfig is merged into.
 """
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
 
 from __future__ import annotations
 
@@ -15,14 +14,14 @@ import re
 from base64 import b64decode
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING
+
+lazy from cryptography import x509
+lazy from cryptography.x509.oid import NameOID
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import ExecVantage, Limited, LocalVantage, NamespaceVantage
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeconfig import Kubeconfig
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeconfig import Kubeconfig
+lazy from clusterspec.probes.vantage import Vantage
 
 ORGANIZATION = "clusterspec lab"
 """The organization in the subject of a lab's CA. The organizational unit is the lab's name."""
@@ -104,9 +103,6 @@ def _read_lab_name(der: bytes) -> str:
     # The parser warns of some certificates of real clusters, such as those with the serial number 0.
     if ORGANIZATION.encode() not in der:
         return ""
-    from cryptography import x509
-    from cryptography.x509.oid import NameOID
-
     issuer = x509.load_der_x509_certificate(der).issuer
     organization, unit = (
         " ".join(str(attribute.value) for attribute in issuer.get_attributes_for_oid(oid))

@@ -1,15 +1,10 @@
 """Reads the current leader of a component, such as kube-scheduler, from its leader election Lease."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.core.kube.status import parse_timestamp
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 
 @dataclass(frozen=True, slots=True)

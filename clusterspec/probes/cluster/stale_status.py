@@ -1,18 +1,13 @@
 """Detect node and pod status in the API that predates a power cut."""
 
-from __future__ import annotations
-
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import JsonObject
 from clusterspec.core.kube.conditions import get_condition
 from clusterspec.core.kube.pods import list_start_times
 from clusterspec.core.kube.status import is_condition_true
 from clusterspec.probes.cluster import leadership
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _NODE_LEASE_NAMESPACE = "kube-node-lease"
 

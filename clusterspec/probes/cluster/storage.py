@@ -1,17 +1,11 @@
 """StorageClasses, PersistentVolumes, PersistentVolumeClaims, and the workloads that mount them."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterable, Mapping
 
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.core.kube.pods import list_pvc_names
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _SINGLE_NODE_ACCESS_MODES = {"ReadWriteOnce", "ReadWriteOncePod"}
 _STORAGE_CLASSES_PATH = "/apis/storage.k8s.io/v1/storageclasses"

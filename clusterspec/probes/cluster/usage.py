@@ -1,21 +1,16 @@
 """Read pod resource usage from metrics-server."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from decimal import Decimal
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+lazy from pathlib import Path
 
 import kubernetes.utils
 
 from clusterspec.probes.cluster.rights import Right, record_permissions
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.core.jsonobjects import JsonObject
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.core.jsonobjects import JsonObject
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Vantage
 
 
 @dataclass(frozen=True, slots=True)

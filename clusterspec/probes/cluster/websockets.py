@@ -1,16 +1,12 @@
 """Open the WebSockets through which the API server streams a pod's ports and commands."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import websocket
 
 from clusterspec.core.text import take_start
 from clusterspec.probes import deadlines
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _PROTOCOL = "v4.channel.k8s.io"
 

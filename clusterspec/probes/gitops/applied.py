@@ -3,20 +3,15 @@
 The notifications go to a test web server in a pod, which records them.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.core.json_limits import load_json
 from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.core.kube.conditions import get_condition
 from clusterspec.core.kube.status import parse_timestamp
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _OK = 200
 PORT = 8080

@@ -1,19 +1,14 @@
 """Read the configuration of cluster DNS (CoreDNS) and find which upstream servers responded to it."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Vantage
 
 METRICS_PORT = 9154
 _CONFIG_MAP_PATH = "/api/v1/namespaces/kube-system/configmaps/coredns"

@@ -3,14 +3,13 @@
 Network failures are returned as values. CannotObserve is raised only if the vantage point itself is unusable.
 """
 
-from __future__ import annotations
-
 import secrets
 import time
 from collections import deque
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+lazy import socket
+lazy from collections.abc import Iterable
 
 import dns.exception
 import dns.flags
@@ -19,18 +18,12 @@ import dns.opcode
 import dns.query
 import dns.rcode
 import dns.update
+lazy from dns.rrset import RRset
 
 from clusterspec.probes import contacts, deadlines
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, classify, record_timeout
 from clusterspec.probes.vantage import DatagramVantage
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Iterable
-
-    from dns.rrset import RRset
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 PORT = 53
 

@@ -1,13 +1,11 @@
 """Capture a host's DNS packets with tcpdump, and find the NOTIFY messages (RFC 1996) among them."""
 
-from __future__ import annotations
-
 import re
 import secrets
 import threading
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterator
 
 import dns.exception
 import dns.flags
@@ -15,11 +13,7 @@ import dns.message
 import dns.opcode
 
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from clusterspec.probes.vantage import Completed, Vantage
+lazy from clusterspec.probes.vantage import Completed, Vantage
 
 _HEX_DUMP_LINE = re.compile(r"^\s+0x[0-9a-f]{4}:\s+((?:[0-9a-f]{2,4} ?)+)", re.MULTILINE)
 _PACKET_START = re.compile(r"^(?=\d+\.\d+ )", re.MULTILINE)

@@ -5,12 +5,9 @@ No setting with a secret is returned.
 The parameter `powerdns_pod` is the vantage point inside the PowerDNS pod.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.core.kube.status import is_condition_true
@@ -20,11 +17,9 @@ from clusterspec.probes.nameservers import zone
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.nameservers.transfer import Record
-    from clusterspec.probes.vantage import Completed, Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.nameservers.transfer import Record
+lazy from clusterspec.probes.vantage import Completed, Vantage
 
 API_PORT = 8081
 MTU_PROBING_SYSCTL = "net.ipv4.tcp_mtu_probing"

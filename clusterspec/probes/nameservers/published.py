@@ -1,18 +1,12 @@
 """Read the hostnames of Ingresses, and the ownership TXT records of external-dns."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterable
 
 from clusterspec.probes.web.ingresses import Route
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from clusterspec.probes.nameservers.transfer import Record
-    from clusterspec.probes.web.ingresses import Ingress
+lazy from clusterspec.probes.nameservers.transfer import Record
+lazy from clusterspec.probes.web.ingresses import Ingress
 
 _LABEL = re.compile(r"([\w./-]+)=([^,\"]*)")
 _RECORD_TYPE_PREFIXES = ("", "a-", "aaaa-", "cname-")

@@ -4,11 +4,11 @@ Refusal, timeout, and interruption after the opening SOA or later are separate o
 A complete transfer of an old zone is recognised by its serial (`probes.nameservers.serials`).
 """
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Literal, NamedTuple, cast
+from typing import Literal, NamedTuple, cast
+lazy import socket
+lazy from collections.abc import Iterator
 
 import dns.exception
 import dns.message
@@ -21,12 +21,7 @@ import dns.wire
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, Truncated, classify
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Iterator
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 PORT = 53
 IDLE_TIMEOUT_SECONDS = 12.0

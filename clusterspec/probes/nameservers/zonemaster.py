@@ -1,17 +1,13 @@
 """Test the delegation of a domain with zonemaster-cli."""
 
-from __future__ import annotations
-
 import shlex
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from clusterspec.core.json_limits import load_json
 from clusterspec.core.jsonobjects import JsonObject, mapping_or_empty, require_object_list
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 SERIOUS_LEVELS = ("WARNING", "ERROR", "CRITICAL")
 """The levels of findings that are returned."""

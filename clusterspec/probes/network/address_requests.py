@@ -1,14 +1,9 @@
 """The Services of type LoadBalancer, with the addresses and pools that they requested from MetalLB."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import get_list, get_mapping
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _ANNOTATION_PREFIXES = ("metallb.io", "metallb.universe.tf")
 

@@ -1,14 +1,9 @@
 """Test a container's outbound HTTP and DNS access, using its own resolver and BusyBox."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _SCRIPT = """
 for program in wget nslookup timeout; do command -v $program >/dev/null || { echo "it has no $program"; exit 1; }; done

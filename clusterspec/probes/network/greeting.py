@@ -3,19 +3,14 @@
 That response, the greeting, shows which pod a request reached.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
 
 from clusterspec.core.json_limits import load_json
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import fail_if_stalled
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Vantage
 
 TEST_POD_PORT = 8080
 _OK = 200

@@ -1,13 +1,7 @@
 """List the running programs and listening ports of a Linux machine from /proc."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _TCP_LISTEN_STATE = "0A"
 _END_MARKER = "clusterspec-read"

@@ -1,20 +1,15 @@
 """MetalLB's address pools, L2Advertisements and announcements (versions 0.13 to 0.15)."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass
 from datetime import datetime
 from ipaddress import IPv4Address, IPv6Address, ip_address, ip_network
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.cluster.kubestate import events
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.cluster.kubeobjects import Service
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeobjects import Service
 
 _NODE_LABEL = "metallb.io/node"
 _GROUP = "/apis/metallb.io/v1beta1"

@@ -3,9 +3,6 @@
 A socket stays in the namespace in which it was created, so a short-lived thread enters the namespace, creates the
 socket and exits. The calling thread never switches namespaces, so Ctrl-C cannot leave it in the wrong one.
 """
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
-
-from __future__ import annotations
 
 import ipaddress
 import os
@@ -16,15 +13,13 @@ import threading
 import time
 from concurrent.futures import Future
 from pathlib import Path
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable, Sequence
+
+lazy from dns import exception as dns_errors
+lazy from dns import message, query, rcode, rdatatype
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import CannotResolve
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-
-    import dns.rdatatype
 
 _DNS_PORT = 53
 _MAKE_SOCKET = """
@@ -215,23 +210,20 @@ def _resolve_with_servers(
     namespace: Path | None, host: str, timeout: float, nameservers: Sequence[str], cgroup: Path | None
 ) -> list[str]:
     """Query the name servers in turn; the first response counts, even a negative one."""
-    import dns.exception
-    import dns.rdatatype
-
     last_error = "no name server"
     for server in nameservers:
         try:
             resolved = [
                 address
-                for rdtype in (dns.rdatatype.A, dns.rdatatype.AAAA)
+                for rdtype in (rdatatype.A, rdatatype.AAAA)
                 for address in _query_server(
                     namespace, host, rdtype, server, timeout / len(nameservers) / 2, cgroup
                 )
             ]
-        except dns.exception.Timeout, TimeoutError:
+        except dns_errors.Timeout, TimeoutError:
             deadlines.record_expiry(timeout)
             last_error = f"name server {server} did not answer"
-        except (OSError, dns.exception.DNSException) as error:
+        except (OSError, dns_errors.DNSException) as error:
             last_error = f"name server {server}: {error or type(error).__name__}"
         else:
             if resolved:
@@ -243,19 +235,15 @@ def _resolve_with_servers(
 def _query_server(
     namespace: Path | None,
     host: str,
-    rdtype: dns.rdatatype.RdataType,
+    rdtype: rdatatype.RdataType,
     server: str,
     timeout: float,
     cgroup: Path | None,
 ) -> list[str]:
-    import dns.message
-    import dns.query
-    import dns.rcode
-
-    question = dns.message.make_query(host, rdtype)
+    question = message.make_query(host, rdtype)
     with _connect_socket(namespace, (server, _DNS_PORT), socket.SOCK_DGRAM, timeout, cgroup) as sock:
-        reply = dns.query.udp(question, server, timeout=timeout, port=_DNS_PORT, sock=sock)
-    if reply.rcode() not in {dns.rcode.NOERROR, dns.rcode.NXDOMAIN}:
-        raise OSError(dns.rcode.to_text(reply.rcode()))
+        reply = query.udp(question, server, timeout=timeout, port=_DNS_PORT, sock=sock)
+    if reply.rcode() not in {rcode.NOERROR, rcode.NXDOMAIN}:
+        raise OSError(rcode.to_text(reply.rcode()))
     record_sets = [rrset.to_text() for rrset in reply.answer if rrset.rdtype == rdtype]
     return [line.rsplit(" ", 1)[1] for text in record_sets for line in text.splitlines()]

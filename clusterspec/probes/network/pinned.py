@@ -3,13 +3,10 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy import socket
+lazy from collections.abc import Sequence
 
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Sequence
-
-    from clusterspec.probes.vantage import Completed, Vantage
+lazy from clusterspec.probes.vantage import Completed, Vantage
 
 
 @dataclass(frozen=True, slots=True)

@@ -5,8 +5,6 @@ limits the total time of a request: inside its ``with`` block, the pools find it
 reused socket with it, and a timer thread shuts those sockets down when the time is up.
 """
 
-from __future__ import annotations
-
 import contextlib
 import errno
 import hashlib
@@ -17,7 +15,9 @@ import threading
 from contextvars import ContextVar
 from functools import lru_cache
 from pathlib import Path
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+lazy from collections.abc import Callable, Sequence
+lazy from typing import Self
 
 import urllib3
 from urllib3.connection import HTTPConnection, HTTPSConnection
@@ -27,12 +27,7 @@ from urllib3.util import create_urllib3_context, resolve_cert_reqs
 
 from clusterspec.probes import contacts, deadlines, memory, sent
 from clusterspec.probes.network.verification import disable_strict_x509
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Sequence
-    from typing import Self
-
-    from clusterspec.probes.vantage import Completed, Vantage
+lazy from clusterspec.probes.vantage import Completed, Vantage
 
 _CONNECT_TIMEOUT = 5.0
 _limit: ContextVar[TimeLimitedVantage | None] = ContextVar("limit", default=None)

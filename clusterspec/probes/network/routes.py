@@ -1,19 +1,14 @@
 """Routes of a vantage point, from `ip route get` of iproute2 or BusyBox."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Iterable
 
 from clusterspec.core.json_limits import load_json
 from clusterspec.core.jsonobjects import require_object_list
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 
 @dataclass(frozen=True, slots=True)

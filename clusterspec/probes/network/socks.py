@@ -10,16 +10,12 @@ import errno
 import os
 from dataclasses import dataclass, field
 from ipaddress import IPv4Address, ip_address
-from typing import TYPE_CHECKING
 from urllib.parse import unquote, urlsplit
+lazy import socket
+lazy from collections.abc import Sequence
 
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    import socket
-    from collections.abc import Sequence
-
-    from clusterspec.probes.vantage import Completed, Vantage
+lazy from clusterspec.probes.vantage import Completed, Vantage
 
 _PORT = 1080
 _VERSION, _CONNECT = 5, 1

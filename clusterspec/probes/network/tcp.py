@@ -1,15 +1,10 @@
 """Test whether a TCP port accepts connections."""
 
-from __future__ import annotations
-
 import time
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.outcomes import NetworkFailure, classify
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 
 @dataclass(frozen=True, slots=True)

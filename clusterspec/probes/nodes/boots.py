@@ -1,14 +1,8 @@
 """Read the boot ID that a node's kubelet last reported."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 
 def boot_id(api: Api, node: str) -> str:

@@ -1,17 +1,13 @@
 """Read a node's registry mirrors from containerd's `hosts.toml` files, at the paths of Debian and Talos."""
 
-from __future__ import annotations
-
 import tomllib
 from dataclasses import dataclass
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import urlsplit
 
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _FOLDERS = ("/etc/containerd/certs.d", "/etc/cri/conf.d/hosts")
 _FILE_SEPARATOR = "--hosts-of-a-registry--"

@@ -1,15 +1,9 @@
 """The container runtimes of a cluster, and the kernels that pods see."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Vantage
 
 
 def read_runtime_handlers(api: Api) -> dict[str, str]:

@@ -6,14 +6,14 @@ service with its state, but only as a table; so do the commands for etcd.
 In every function, `vantage` is the machine that runs talosctl and `node` is the node's address.
 """
 
-from __future__ import annotations
-
 import re
 import shlex
 from dataclasses import dataclass
 from datetime import timedelta
 from itertools import pairwise
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
+lazy from datetime import datetime
+lazy from pathlib import Path
 
 from clusterspec.core import durations
 from clusterspec.core.jsonobjects import get_mapping, parse_json_object
@@ -21,13 +21,7 @@ from clusterspec.probes.cluster.etcd import EtcdRefused, Member, Status
 from clusterspec.probes.network import tcp
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from datetime import datetime
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 API_PORT = 50000
 

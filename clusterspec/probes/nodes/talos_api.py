@@ -6,23 +6,17 @@ and raises CannotObserve if talosctl is missing, lacks permission or prints unex
 `vantage` is the machine that runs talosctl or opens the connection, and `node` is the node's address.
 """
 
-from __future__ import annotations
-
 import re
 import ssl
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.core.json_limits import load_first_json
 from clusterspec.core.jsonobjects import JsonObject, JsonShape, get_list, require_shape
 from clusterspec.probes.nodes.talos import API_PORT
 from clusterspec.probes.outcomes import CannotObserve, Malformed, NetworkFailure, Truncated, classify
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 CLIENT_AUTH_ERROR = re.compile(
     r"code = (?:PermissionDenied|Unauthenticated)|\bx509: |remote error: tls: \w* ?certificate"

@@ -3,12 +3,10 @@
 They run one after another. Each is repeated until it passes, so the first that fails hides the later ones.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.core.findings.finding import Finding
 from clusterspec.core.findings.ref import Ref
@@ -16,11 +14,7 @@ from clusterspec.core.findings.rule import Rule
 from clusterspec.core.findings.rules import CORDONED, NOT_READY
 from clusterspec.probes.nodes.talos_api import CLIENT_AUTH_ERROR, build_talosctl_command
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 ETCD_UNHEALTHY = Rule(
     "EtcdUnhealthy",

@@ -1,11 +1,9 @@
 """Track one alert from its Prometheus rule to a receiver."""
 
-from __future__ import annotations
-
 import contextlib
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 
 from clusterspec.core.findings.finding import Finding
 from clusterspec.core.findings.ref import Ref
@@ -14,9 +12,7 @@ from clusterspec.core.json_limits import load_json
 from clusterspec.probes.observability import alertmanager
 from clusterspec.probes.observability.notifications import NOT_DELIVERED
 from clusterspec.probes.observability.servers import Failed, Server, sum_samples
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 NOT_RESOLVED = Rule(
     "NotResolved",

@@ -3,12 +3,10 @@
 The temporary namespaces of scenarios are ignored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import parse_qs, urlsplit
 
 from clusterspec.core.findings.finding import Finding
@@ -20,9 +18,7 @@ from clusterspec.probes.cluster.forwarding import Forwarded
 from clusterspec.probes.observability import rules
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _ALERTMANAGER, _PROMETHEUS = "alertmanager", "prometheus"
 _PORTS = {_ALERTMANAGER: 9093, _PROMETHEUS: 9090}

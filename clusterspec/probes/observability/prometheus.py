@@ -4,11 +4,8 @@ A monitor is a Prometheus Operator resource that declares scrape targets, such a
 namespaces of scenarios are ignored.
 """
 
-from __future__ import annotations
-
 from collections.abc import Collection, Iterable, Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.core.durations import extract_seconds
@@ -24,9 +21,7 @@ from clusterspec.probes.observability.servers import (
     list_custom_resources,
     parse_yaml_config,
 )
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 TARGET_DOWN = Rule(
     "TargetDown",

@@ -4,17 +4,12 @@ If a store fails or a limit is reached, Prometheus, Thanos, Mimir and Loki still
 no fixed form. VictoriaMetrics sets `isPartial`.
 """
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
 
 from clusterspec.core.text import take_start
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.core.findings.ref import Ref
-    from clusterspec.core.jsonobjects import JsonObject
+lazy from clusterspec.core.findings.ref import Ref
+lazy from clusterspec.core.jsonobjects import JsonObject
 
 _ABOUT_QUERY = re.compile(r"PromQL (?:warning|info): |Query was executed using ")
 """The prefixes of Prometheus' annotations (util/annotations), and of Loki's notice about its query engine."""

@@ -4,12 +4,9 @@ A store cannot have data from before its installation. The installation time com
 data, so that a store that lost its data is not mistaken for a new one.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING
 
 from clusterspec.core.durations import extract_seconds
 from clusterspec.core.findings.finding import Finding
@@ -20,9 +17,7 @@ from clusterspec.core.text import format_size
 from clusterspec.probes.observability import prometheus
 from clusterspec.probes.observability.logs import Loki, Question, Store, VictoriaLogs
 from clusterspec.probes.observability.servers import Server, format_duration, sum_samples
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 RETENTION_SHORT = Rule(
     "RetentionShort",

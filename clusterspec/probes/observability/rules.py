@@ -3,13 +3,10 @@
 Critical alerts in the temporary namespaces of scenarios are ignored.
 """
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from pathlib import PurePosixPath
-from typing import TYPE_CHECKING
 
 from clusterspec.core.findings.finding import Finding
 from clusterspec.core.findings.ref import Ref
@@ -24,9 +21,7 @@ from clusterspec.probes.observability.servers import (
     list_custom_resources,
     parse_unix_time,
 )
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 ALERT_FIRING = Rule(
     "AlertFiring",

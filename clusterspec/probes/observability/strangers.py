@@ -3,12 +3,9 @@
 Every address that a store's namespace exposes through an Ingress, HTTPRoute or Service is tried.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Iterator, Mapping
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from clusterspec.core.findings.finding import Finding
@@ -19,10 +16,8 @@ from clusterspec.core.kube import routes
 from clusterspec.probes.observability.servers import Server, list_custom_resources
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.web import http
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.vantage import Vantage
 
 OPEN_TO_STRANGERS = Rule(
     "OpenToStrangers",

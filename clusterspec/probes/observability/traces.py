@@ -1,7 +1,5 @@
 """Send a trace by OTLP over HTTP, and look it up in Jaeger or Tempo."""
 
-from __future__ import annotations
-
 import base64
 import json
 import re
@@ -10,7 +8,6 @@ import time
 from collections.abc import Iterator
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.core.findings.finding import Finding
 from clusterspec.core.findings.ref import Ref
@@ -19,10 +16,8 @@ from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import read_json_object
-
-if TYPE_CHECKING:
-    from clusterspec.probes.observability.servers import Server
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.observability.servers import Server
+lazy from clusterspec.probes.vantage import Vantage
 
 OTLP_CLOSED = Rule(
     "OtlpClosed",

@@ -3,12 +3,10 @@
 `kind` selects the provider's product in `PROVIDERS`.
 """
 
-from __future__ import annotations
-
 import secrets
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlencode, urlsplit, urlunsplit
+lazy from collections.abc import Iterable, Mapping
 
 from clusterspec.probes.oidc import authentik, keycloak
 from clusterspec.probes.oidc.signin import (
@@ -21,12 +19,8 @@ from clusterspec.probes.oidc.signin import (
 )
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Mapping
-
-    from clusterspec.probes.oidc.tokens import Revealed, Verifier
-    from clusterspec.probes.oidc.walk import LoginSession
+lazy from clusterspec.probes.oidc.tokens import Revealed, Verifier
+lazy from clusterspec.probes.oidc.walk import LoginSession
 
 PROVIDERS: Mapping[str, Pages] = {"authentik": authentik, "keycloak": keycloak}
 """The login page handler for each supported provider, keyed by the inventory's `identity.kind`."""

@@ -1,21 +1,16 @@
 """Fetch and read an OIDC provider's discovery document (OpenID Connect Discovery 1.0)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, cast
+from typing import cast
+lazy from collections.abc import Mapping
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import JsonObject
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import read_json_object
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 REQUIRED_FIELDS = (
     "issuer",

@@ -12,8 +12,8 @@ from base64 import b64encode
 from collections.abc import Mapping
 from dataclasses import dataclass, field, replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, unquote, urlsplit
+lazy from pathlib import Path
 
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.oidc.offers import Offer, Outline
@@ -22,11 +22,7 @@ from clusterspec.probes.oidc.walk import LoginSession, Page, host_of, strip_quer
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.web import redirects
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 BROWSER_HEADERS: Mapping[str, str] = {"Accept": "text/html,*/*;q=0.8", "Accept-Language": "en"}
 """Browser-like headers. Proxies redirect browsers to the login, but return 401 to other clients."""

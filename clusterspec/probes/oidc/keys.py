@@ -1,10 +1,9 @@
 """A provider's signing keys (RFC 7517), and the verification of a token's signature."""
 
-from __future__ import annotations
-
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
+lazy from pathlib import Path
 
 from joserfc import jws
 from joserfc.errors import JoseError
@@ -16,11 +15,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import read_json_object
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _OK = 200
 ASYMMETRIC_ALGORITHMS = (

@@ -7,22 +7,19 @@ from __future__ import annotations
 
 from dataclasses import dataclass, field
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Protocol, cast
+from typing import Protocol, cast
 from urllib.parse import parse_qs, urlsplit
+lazy from collections.abc import Mapping
 
 from clusterspec.core.jsonobjects import get_mapping, require_object_list
 from clusterspec.core.text import encode_base64
 from clusterspec.probes.oidc.walk import Page, host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.web.bodies import parse_json
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.core.jsonobjects import JsonObject
-    from clusterspec.probes.oidc.tokens import Revealed
-    from clusterspec.probes.outcomes import NetworkFailure
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.core.jsonobjects import JsonObject
+lazy from clusterspec.probes.oidc.tokens import Revealed
+lazy from clusterspec.probes.outcomes import NetworkFailure
+lazy from clusterspec.probes.vantage import Vantage
 
 OK, NOT_FOUND = 200, 404
 UNAUTHORIZED = frozenset({401, 403})

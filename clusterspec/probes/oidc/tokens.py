@@ -1,13 +1,12 @@
 """Call the token endpoint (RFC 6749 4.1.3) and the userinfo endpoint, as a relying party's server does."""
 
-from __future__ import annotations
-
 import hashlib
 import secrets
 from base64 import urlsafe_b64encode
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 from urllib.parse import quote_plus, urlencode
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import JsonObject
 from clusterspec.core.text import encode_base64
@@ -16,11 +15,7 @@ from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import read_json_object
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _OK = 200
 

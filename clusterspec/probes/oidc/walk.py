@@ -1,12 +1,11 @@
 """An HTTP client that steps through a login like a browser: it keeps cookies, submits forms and follows redirects."""
 
-from __future__ import annotations
-
 import json
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import urlencode, urlsplit
+lazy from pathlib import Path
 
 from requests.cookies import RequestsCookieJar
 
@@ -15,11 +14,7 @@ from clusterspec.probes.describe import describe
 from clusterspec.probes.oidc.pages import extract_text
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http, redirects
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _NO_HEADERS: Mapping[str, str] = {}
 _MAX_REDIRECTS = 12

@@ -1,8 +1,5 @@
 """Read the ACME settings of a cert-manager ClusterIssuer, and check its account registration."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.core.findings.finding import Finding
@@ -10,9 +7,7 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.core.findings.rule import Rule
 from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.core.kube.conditions import get_condition
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 ACCOUNT_NOT_REGISTERED = Rule(
     "AccountNotRegistered",

@@ -1,24 +1,19 @@
 """Expiry of the cluster's own certificates: servers, the kubeconfig client and CAs."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from dataclasses import dataclass
 from datetime import UTC, datetime
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Iterator, Mapping
 
 from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.probes import memory
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import certificates, tls
 from clusterspec.probes.together import map_concurrently
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from clusterspec.probes.cluster.kubeapi import Api, JsonObject
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api, JsonObject
+lazy from clusterspec.probes.vantage import Vantage
 
 _AUTHENTICATION_CONFIG_PATH = "/api/v1/namespaces/kube-system/configmaps/extension-apiserver-authentication"
 _ADMISSION = "/apis/admissionregistration.k8s.io/v1"

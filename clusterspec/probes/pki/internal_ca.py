@@ -1,15 +1,10 @@
 """Read the certificate of the internal CA, which signs the certificates of cluster-internal servers."""
 
-from __future__ import annotations
-
 from base64 import b64decode
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _ISSUERS = "/apis/cert-manager.io/v1/clusterissuers"
 

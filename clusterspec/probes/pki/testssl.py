@@ -1,19 +1,13 @@
 """Scan a website's TLS configuration from a vantage point with testssl.sh (3.0, https://testssl.sh)."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.core.json_limits import load_json
 from clusterspec.core.jsonobjects import require_object_list
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import authorities
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 SEVERITIES = ("DEBUG", "INFO", "WARN", "OK", "LOW", "MEDIUM", "HIGH", "CRITICAL", "FATAL")
 """Severities in ascending order. WARN means that the check could not run."""

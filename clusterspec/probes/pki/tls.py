@@ -1,14 +1,12 @@
 """TLS handshakes, and the certificates that servers present."""
 
-from __future__ import annotations
-
 import hashlib
 import ssl
 import threading
 from dataclasses import dataclass, field
 from datetime import datetime
 from functools import lru_cache
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from cryptography import x509
 
@@ -17,11 +15,7 @@ from clusterspec.probes.network.verification import disable_strict_x509
 from clusterspec.probes.outcomes import NetworkFailure, Untrusted, classify
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.pki.certificates import alternative_names
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 
 @dataclass(frozen=True, slots=True)

@@ -8,23 +8,21 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol
+from typing import Any, Protocol
+lazy from collections.abc import Callable, Collection, Iterable
+lazy from pathlib import Path
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Collection, Iterable
-    from pathlib import Path
-
-    from clusterspec.core.findings.finding import Finding
-    from clusterspec.core.jsonobjects import JsonShape
-    from clusterspec.probes.browser.site import Pages
-    from clusterspec.probes.capacity.levels import Expiry
-    from clusterspec.probes.oidc.relying_party import Access, Account, Party, Refusal, SignedIn, Start
-    from clusterspec.probes.oidc.tokens import Revealed
-    from clusterspec.probes.oidc.walk import LoginSession, Page
-    from clusterspec.probes.outcomes import NetworkFailure
-    from clusterspec.probes.settings.recorded import Settings
-    from clusterspec.probes.strangers.visitor import Visitor
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.core.findings.finding import Finding
+lazy from clusterspec.core.jsonobjects import JsonShape
+lazy from clusterspec.probes.browser.site import Pages
+lazy from clusterspec.probes.capacity.levels import Expiry
+lazy from clusterspec.probes.oidc.relying_party import Access, Account, Party, Refusal, SignedIn, Start
+lazy from clusterspec.probes.oidc.tokens import Revealed
+lazy from clusterspec.probes.oidc.walk import LoginSession, Page
+lazy from clusterspec.probes.outcomes import NetworkFailure
+lazy from clusterspec.probes.settings.recorded import Settings
+lazy from clusterspec.probes.strangers.visitor import Visitor
+lazy from clusterspec.probes.vantage import Vantage
 
 EMAIL, ROLE, SOURCE = "email", "role", "source"
 """Optional fields of an account record. ROLE says whether the user is an administrator."""

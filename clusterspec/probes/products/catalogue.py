@@ -1,19 +1,13 @@
 """The registry of application adapters, keyed by their names in the inventory."""
 
-from __future__ import annotations
-
 import ast
 import importlib
 import re
 from collections.abc import Iterator, Mapping
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.probes import products
-
-if TYPE_CHECKING:
-    from clusterspec.probes.products.application import Application
-
+lazy from clusterspec.probes.products.application import Application
 
 _LITERAL_COOKIES = re.compile(r'\bcookies=(\((?:\s*"[^"]+",?)+\s*\)),')
 

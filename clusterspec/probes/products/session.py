@@ -6,7 +6,8 @@ import json
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field, replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from pathlib import Path
 
 from clusterspec.core.findings.finding import Finding, Found
 from clusterspec.core.findings.ref import Ref
@@ -18,11 +19,7 @@ from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import fail_if_stalled, read_available, read_excerpt, read_json_object
 from clusterspec.probes.web.csrf import CSRF_EXPLANATION, is_csrf_rejection
 from clusterspec.probes.web.rules import UNANSWERED
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 REQUEST_REFUSED = Rule(
     "RequestRefused",

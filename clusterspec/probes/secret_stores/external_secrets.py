@@ -1,21 +1,15 @@
 """Read the SecretStores and ExternalSecrets of the External Secrets Operator (API v1 or v1beta1)."""
 
-from __future__ import annotations
-
 import re
 from dataclasses import dataclass, field
 from datetime import datetime, timedelta
-from typing import TYPE_CHECKING
+lazy from collections.abc import Iterator
 
 from clusterspec.core.durations import extract_timedelta
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.core.kube.status import parse_timestamp, read_readiness
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator
-
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 GROUP = "external-secrets.io"
 _DEFAULT_REFRESH_INTERVAL = timedelta(hours=1)

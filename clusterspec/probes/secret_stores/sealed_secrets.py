@@ -4,12 +4,10 @@ The format is that of sealed-secrets (docs/developer/crypto.md): AES-GCM with a 
 (SHA-256) encrypts. Sealing needs only the certificate.
 """
 
-from __future__ import annotations
-
 import os
 from base64 import b64decode, b64encode
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from cryptography import x509
 from cryptography.exceptions import InvalidTag
@@ -25,11 +23,7 @@ from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.pki import certificates
 from clusterspec.probes.pki.certificates import Certificate
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 GROUP = "/apis/bitnami.com/v1alpha1"
 CONTROLLER = "sealed-secrets-controller"

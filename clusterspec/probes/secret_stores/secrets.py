@@ -1,22 +1,16 @@
 """The content of Secrets, as digests, and the pods and workloads that use them."""
 
-from __future__ import annotations
-
 from base64 import b64decode
 from collections.abc import Container, Mapping
 from dataclasses import dataclass, field, replace
 from datetime import datetime
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.core.kube.pods import list_start_times
 from clusterspec.core.kube.status import parse_timestamp
 from clusterspec.probes.digests import short_sha256
 from clusterspec.probes.recovery.templates import list_secret_names
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
-
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _RELOADER = "reloader.stakater.com"
 

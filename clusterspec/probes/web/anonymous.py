@@ -1,20 +1,14 @@
 """Send HTTP requests that carry no credentials and therefore skip TLS certificate verification."""
 
-from __future__ import annotations
-
 import warnings
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from urllib3.exceptions import InsecureRequestWarning
 
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import MAX_BODY_BYTES
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.probes.outcomes import NetworkFailure
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.outcomes import NetworkFailure
+lazy from clusterspec.probes.vantage import Vantage
 
 
 def get(vantage: Vantage, url: str, *, timeout: float = 10.0) -> http.Response | NetworkFailure:

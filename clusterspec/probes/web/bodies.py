@@ -1,10 +1,8 @@
 """Read HTTP response bodies within limits, so that no server can exhaust the memory or the stack."""
 
-from __future__ import annotations
-
 import io
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, Protocol, cast
+from typing import Any, Protocol, cast
 
 import requests
 import urllib3
@@ -12,10 +10,8 @@ from urllib3.exceptions import DecodeError, HTTPError, ProtocolError, ReadTimeou
 
 from clusterspec.core.json_limits import JsonTooDeep, load_json
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
-
-if TYPE_CHECKING:
-    from clusterspec.core.jsonobjects import JsonObject
-    from clusterspec.probes.network.pools import TimeLimitedVantage
+lazy from clusterspec.core.jsonobjects import JsonObject
+lazy from clusterspec.probes.network.pools import TimeLimitedVantage
 
 _MIB = 2**20
 MAX_BODY_BYTES = 16 * _MIB

@@ -1,13 +1,10 @@
 """Decode the body of a response, and find the text that a reader sees in it."""
 
-from __future__ import annotations
-
 import codecs
 import json
 import re
 from collections.abc import Iterator
 from contextlib import suppress
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.web.bodies import LimitExceeded, read_available
 from clusterspec.probes.web.readings import (
@@ -18,9 +15,7 @@ from clusterspec.probes.web.readings import (
     extract_text,
     simplify_typography,
 )
-
-if TYPE_CHECKING:
-    from clusterspec.probes.web.http import Response
+lazy from clusterspec.probes.web.http import Response
 
 _WORD_CHARACTER = r"[0-9A-Za-z\u00c0-\u052f]"
 """Word boundaries apply only to Latin, Greek and Cyrillic, as Chinese and Japanese do not separate words."""

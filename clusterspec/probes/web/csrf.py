@@ -1,16 +1,11 @@
 """Recognize the responses of CSRF protection, which rejects a request before any permission is checked."""
 
-from __future__ import annotations
-
 import html
 import re
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.web.bodies import read_excerpt
-
-if TYPE_CHECKING:
-    from clusterspec.probes.web.http import Response
+lazy from clusterspec.probes.web.http import Response
 
 CSRF_EXPLANATION = "the server's CSRF protection rejected the request, which says nothing about permissions"
 _PAGE_EXPIRED = 419

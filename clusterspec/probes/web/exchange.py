@@ -15,16 +15,13 @@ import string
 from collections.abc import Mapping
 from dataclasses import dataclass
 from functools import cache
-from typing import TYPE_CHECKING
 from urllib.parse import quote
 
 from clusterspec.probes import contacts
 from clusterspec.probes.network.pools import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web.http import Response
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 TIMEOUT_SECONDS = 8.0
 _MAX_BODY_BYTES = 65_536

@@ -1,17 +1,12 @@
 """Check whether a website serves content to an anonymous client or requires a login."""
 
-from __future__ import annotations
-
 from dataclasses import dataclass
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.web import anonymous, barriers, redirects
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _MAX_REQUESTS = 5
 

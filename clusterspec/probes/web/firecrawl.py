@@ -1,11 +1,9 @@
 """Check that Firecrawl, a web scraping service, can scrape a page (API v2). Takes at most a minute."""
 
-from __future__ import annotations
-
 import json
 import re
 from http import HTTPStatus
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.core.findings.finding import Finding
 from clusterspec.core.findings.ref import Ref
@@ -15,11 +13,7 @@ from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import read_json_object
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _FIRECRAWL = Ref("Application", "", "firecrawl")
 _OPTIONS = {

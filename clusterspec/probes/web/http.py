@@ -1,17 +1,17 @@
 """Send HTTP requests from a vantage point."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
 from functools import partial
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any, ClassVar
+from typing import Any, ClassVar
 from urllib.parse import urlsplit
+lazy from pathlib import Path
 
 import requests
 from requests.adapters import HTTPAdapter
+lazy from requests.cookies import RequestsCookieJar
 
 from clusterspec.core.redaction import excerpts
 from clusterspec.probes import deadlines
@@ -20,13 +20,7 @@ from clusterspec.probes.network.pools import TimeLimitedVantage, dial_from
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.web import bodies, logins
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from requests.cookies import RequestsCookieJar
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _NO_HEADERS: Mapping[str, str] = {}
 REDIRECTS = frozenset({301, 302, 303, 307, 308})

@@ -1,16 +1,11 @@
 """Read Ingresses and IngressClasses from the cluster."""
 
-from __future__ import annotations
-
 from collections.abc import Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.core.kube import routes
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _GROUP = "/apis/networking.k8s.io/v1"
 _SOURCE_RANGE_ANNOTATIONS = ("whitelist-source-range", "allowlist-source-range", "denylist-source-range")

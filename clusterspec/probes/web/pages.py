@@ -1,13 +1,10 @@
 """Fetch a page as an anonymous user, following redirects within its host."""
 
-from __future__ import annotations
-
 import html
 from dataclasses import dataclass, field
 from email.message import Message
 from http import HTTPStatus
 from pathlib import Path
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from requests.cookies import RequestsCookieJar
@@ -17,9 +14,7 @@ from clusterspec.probes.web import barriers, http
 from clusterspec.probes.web.bodies import MAX_BODY_BYTES
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.redirects import Hop, last_hop
-
-if TYPE_CHECKING:
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 MAX_REDIRECTS = 10
 

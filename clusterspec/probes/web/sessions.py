@@ -4,23 +4,17 @@ To "announce" a request means to send only its headers, with Content-Length and 
 size limit without uploading a body.
 """
 
-from __future__ import annotations
-
 import re
 import ssl
 from contextlib import ExitStack, contextmanager
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from collections.abc import Generator
+lazy from pathlib import Path
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, classify
 from clusterspec.probes.pki.tls import trusting
-
-if TYPE_CHECKING:
-    from collections.abc import Generator
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.vantage import Vantage
 
 _PORT = 443
 _TOO_LARGE = 413

@@ -8,23 +8,19 @@ Objects are named "KIND NAMESPACE/NAME", or "KIND NAME" if cluster-scoped. An ed
 dependency).
 """
 
-from __future__ import annotations
-
 import re
 from collections import defaultdict
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
 from graphlib import CycleError, TopologicalSorter
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import urlsplit
 
 from clusterspec.core.findings.ref import Ref
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping
 from clusterspec.core.kube.fields import labels_of, name_of, namespace_and_name, namespace_of
 from clusterspec.probes.recovery.templates import list_secret_names
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 Edges = Iterator[tuple[str, str]]
 _WORKLOADS = {"Deployment": "deployments", "DaemonSet": "daemonsets", "StatefulSet": "statefulsets"}

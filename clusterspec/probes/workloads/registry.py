@@ -4,21 +4,15 @@ The repository catalogue is used because the cache forwards tag requests upstrea
 that are not cached.
 """
 
-from __future__ import annotations
-
 from functools import partial
-from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import parse_json_object, require_object_list
 from clusterspec.probes.outcomes import Malformed, NetworkFailure
 from clusterspec.probes.web import http
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.probes.web.http import Response
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.web.http import Response
 
 _OK = 200
 _PAGE_SIZE, _MAX_PAGES = 100, 1000

@@ -1,12 +1,10 @@
 """Container restarts, and Secrets or ConfigMaps that were missing when a pod first started."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Iterator
 from dataclasses import dataclass, field
 from datetime import UTC, datetime, timedelta
-from typing import TYPE_CHECKING, Literal
+from typing import Literal
 
 from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.core.kube.conditions import get_condition
@@ -14,9 +12,7 @@ from clusterspec.core.kube.fields import namespace_and_name
 from clusterspec.core.kube.pods import list_container_statuses
 from clusterspec.probes.cluster.kubestate import events
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _MISSING = re.compile(
     r"""(?P<whole>secret|configmap)\ "(?P<name>[^"]+)"\ not\ found            # the whole of it

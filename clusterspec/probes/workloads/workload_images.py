@@ -1,17 +1,11 @@
 """Read the container images of workloads and nodes."""
 
-from __future__ import annotations
-
 import re
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from clusterspec.core.jsonobjects import get_list
 from clusterspec.probes.outcomes import CannotObserve
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.kubeapi import Api
 
 _IMAGE = re.compile(r"(.+?)(?::([\w.-]+))?(?:@sha256:\w+)?$")
 """The repository and the tag of an image's name."""

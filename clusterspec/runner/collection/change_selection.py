@@ -26,6 +26,8 @@ from clusterspec.runner.scheduling import durations
 from clusterspec.target.inventory.write import flatten_inventory
 from clusterspec.target.progress import reference
 from clusterspec.verify import changes
+lazy from clusterspec.verify.changes.admission import affects_admission
+lazy from clusterspec.verify.scenario_dependencies import ScenarioDependencies, is_journey, is_restore_test
 
 _WEBSITE_SCENARIOS = (HOSTS_RESOLVE, HOSTS_RESPOND, CERTIFICATES, LOGINS, "logins-reach-provider")
 """Scenarios that check all websites. A website can break through a dependency that cannot be inferred."""
@@ -72,12 +74,8 @@ def _is_slow(config: pytest.Config, scenario: Scenario, shipped_seconds: float, 
 
     The shipped duration must exceed the limit too, so that one run on a busy machine removes no scenario.
     """
-    from clusterspec.verify.scenario_dependencies import is_journey
-
     if is_journey(scenario) or "smoke" in scenario.tags:
         return False
-    from clusterspec.verify.scenario_dependencies import is_restore_test
-
     if is_restore_test(scenario):
         return True  # It may also start the backup's CronJob, which needs the caller's consent.
     if scenario.chapter == "platform" or scenarios.BROWSER in scenario.tags:
@@ -88,9 +86,6 @@ def _is_slow(config: pytest.Config, scenario: Scenario, shipped_seconds: float, 
 def _select_affected(
     config: pytest.Config, records: dict[pytest.Item, Scenario], files: list[Path]
 ) -> list[pytest.Item]:
-    from clusterspec.verify.changes.admission import affects_admission
-    from clusterspec.verify.scenario_dependencies import ScenarioDependencies, is_journey
-
     if len(files) != len(("before", "after")):
         raise pytest.UsageError(
             "give --touched twice: first the fingerprint from before the change, then the fingerprint from after it"

@@ -19,6 +19,8 @@ from clusterspec.runner.evidence.log import LOG
 from clusterspec.runner.target import USES_TARGET
 from clusterspec.target.inventory import Inventory
 from clusterspec.target.inventory.views import to_plain_inventory
+lazy from clusterspec.check.health import Snapshot
+lazy from clusterspec.check.health.nodes.optional_nodes import is_offline_optional_node
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -47,9 +49,6 @@ def away(request: pytest.FixtureRequest) -> OfflineNodes:
         node_objects = Api.list(api.unrecorded(), "the nodes", "/api/v1/nodes")
     except CannotObserve:
         return frozenset()  # without the list, no node is known to be offline
-    from clusterspec.check.health import Snapshot
-    from clusterspec.check.health.nodes.optional_nodes import is_offline_optional_node
-
     items = ({**node, "kind": "Node"} for node in node_objects)
     node_snapshot = Snapshot(items, datetime.now(UTC), {"Node": (ALL_NAMESPACES,)}).with_expectations(
         run_expectations

@@ -26,6 +26,8 @@ from clusterspec.runner.scheduling.shared import SelectedScenario, SharedRunStat
 from clusterspec.target.progress import reference, units
 from clusterspec.target.progress.display import ProgressDisplay
 from clusterspec.target.progress.forecast import TimedStage, TimeEstimator, UnitsStage
+lazy from clusterspec.lab.artifacts import build_display
+lazy from clusterspec.lab.units import discovery
 
 PROGRESS_LOG_NAME = "progress.log"
 """The file in a run's folder with every line of its progress."""
@@ -151,9 +153,6 @@ class Terminal:
 
         `from_nothing` is false if a running lab is reused. `removed` is true if the run removes the lab at the end.
         """
-        from clusterspec.lab.artifacts import build_display
-        from clusterspec.lab.units import discovery
-
         variants = options.get_inventory(self._config).cluster.variants
         stage = UnitsStage("using the running lab", 0.0, {}, total)
         if from_nothing:

@@ -14,6 +14,8 @@ from clusterspec.journeys.shared.record import FINDINGS_FILTER
 from clusterspec.reports.record.model import Scenario
 from clusterspec.runner import expectations, options
 from clusterspec.runner.evidence.log import LOG
+lazy from clusterspec.check.health.scenarios import results
+lazy from clusterspec.check.health.settings.suppression import suppress_causes
 
 
 @pytest.hookimpl(wrapper=True)
@@ -26,8 +28,6 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, object, object]:
         return (yield)
 
     def filter_findings(findings: Iterable[Finding]) -> Iterable[Finding]:
-        from clusterspec.check.health.scenarios import results
-
         accepted_entries, today = options.get_inventory(item.config).accepted, datetime.now(UTC).date()
         classified = results.classify_findings(
             findings, expectations.get_expectations(item.config), accepted_entries, today
@@ -44,7 +44,5 @@ def pytest_runtest_call(item: pytest.Item) -> Generator[None, object, object]:
 
 def with_accepted_causes(config: pytest.Config, scenario: Scenario) -> Scenario:
     """Apply ``--disable`` and ``[[accepted]]`` to the root causes of a failed scenario."""
-    from clusterspec.check.health.settings.suppression import suppress_causes
-
     accepted_entries, today = options.get_inventory(config).accepted, datetime.now(UTC).date()
     return suppress_causes(scenario, expectations.get_expectations(config), accepted_entries, today)

@@ -3,11 +3,11 @@
 The screenshots stay in memory until the scenario ends, because a later step may save a displayed value as a secret.
 """
 
-from __future__ import annotations
-
 from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+
+lazy import pytest
+lazy from playwright.sync_api import Page
 
 from clusterspec.core import text
 from clusterspec.probes.browser import accessibility, activity
@@ -15,12 +15,7 @@ from clusterspec.runner import options
 from clusterspec.runner.evidence import captures
 from clusterspec.runner.evidence.log import get_scenario_log
 from clusterspec.runner.evidence.redactor import get_redactor
-
-if TYPE_CHECKING:
-    import pytest
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.screens import Window
+lazy from clusterspec.probes.browser.screens import Window
 
 SIZE_LIMIT = 1024 * 1024
 """The maximum total size of one scenario's action screenshots, in bytes."""

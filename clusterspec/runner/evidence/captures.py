@@ -9,18 +9,16 @@ import re
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from playwright.sync_api import Frame, Page
 
 from clusterspec.probes.browser import page_secrets
 from clusterspec.probes.browser.activity import has_changed
 from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import list_loaded_frames
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Frame, Page
-
-    from clusterspec.core.redaction.redactor import Redactor
+lazy from clusterspec.core.redaction.redactor import Redactor
 
 # Returns a frame's rendered text, its boxes and its markup. A box is an element whose text has no node, such as a
 # field, or which a highlight cannot cover. The nodes and the boxes stay in the page for `_MASK_SCRIPT`.

@@ -9,6 +9,7 @@ from collections.abc import Iterable
 from pathlib import Path
 
 from clusterspec.target.target import Target
+lazy from clusterspec.lab.artifacts import pins
 
 TESTED_VERSIONS_FILE = Path(__file__).with_name("tested.toml")
 _LAB_CAVEAT = (
@@ -50,8 +51,6 @@ def describe_vantage_limits(target: Target) -> tuple[str, ...]:
 
 
 def _list_lab_products() -> Iterable[tuple[str, str]]:
-    from clusterspec.lab.artifacts import pins
-
     versions = pins.load()
     for product in (
         *versions.conda_pins(),

@@ -1,7 +1,5 @@
 """Writes the run record from the controller process."""
 
-from __future__ import annotations
-
 import argparse
 import time
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -9,7 +7,7 @@ from dataclasses import replace
 from datetime import UTC, datetime
 from functools import cached_property
 from pathlib import Path
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 import pytest
 
@@ -48,10 +46,21 @@ from clusterspec.runner.scheduling.ordering import get_shared_state
 from clusterspec.runner.scheduling.shared import SelectedScenario
 from clusterspec.target.inventory.write import flatten_inventory
 from clusterspec.target.target import Target
-
-if TYPE_CHECKING:
-    from clusterspec.check.diagnosis.causes import RootCauseMatcher
-    from clusterspec.verify.changes.model import Fingerprint
+lazy from clusterspec.check.diagnosis.causes import RootCauseMatcher
+lazy from clusterspec.check.diagnosis.snapshot import Unavailable, try_observe
+lazy from clusterspec.lab.faults.catalogue import map_causes_to_scenarios
+lazy from clusterspec.lab.stand_ins import (
+    SAMPLE_REPOSITORY,
+    classify_substitutes,
+    detect_attached_variants,
+    is_sample_repository,
+)
+lazy from clusterspec.runner.evidence import causes as run_causes
+lazy from clusterspec.runner.evidence import initial_state
+lazy from clusterspec.runner.evidence.causes import known_causes
+lazy from clusterspec.verify.changes import runs
+lazy from clusterspec.verify.changes.model import Fingerprint
+lazy from clusterspec.verify.scenario_dependencies import ScenarioDependencies
 
 _MAX_SCENARIOS_WITHOUT_SNAPSHOT = 10
 
@@ -84,9 +93,6 @@ class Recording:
 
     @cached_property
     def _cause_matcher(self) -> RootCauseMatcher:
-        from clusterspec.check.diagnosis.causes import RootCauseMatcher
-        from clusterspec.lab.faults.catalogue import map_causes_to_scenarios
-
         return RootCauseMatcher(map_causes_to_scenarios(), self._read_attachment)
 
     @property
@@ -181,8 +187,6 @@ class Recording:
         """Record the target's identity, substitutes, vantage point limitations, images and objects."""
         if self.recorder is None:
             return
-        from clusterspec.runner.evidence import initial_state
-
         # A run with faults is never a baseline for later runs, and its faults are not injected yet.
         can_be_baseline = not options.get_settings(self._config).faults and not self._is_snapshot_deferred
         self._target, self._stand_ins = target, stand_ins
@@ -199,8 +203,6 @@ class Recording:
                 target, namespace, "none" if self.only_reads else secrets
             )
         if self._fingerprint:
-            from clusterspec.verify.changes import runs
-
             runs.save_fingerprint(self._fingerprint, self.recorder.folder, self.recorder.redactor)
         substitutes = tuple(StandIn(name, *details) for name, details in sorted(stand_ins.items()))
         vantage_limits = limits.describe_vantage_limits(target)
@@ -215,8 +217,6 @@ class Recording:
             )
         )
         if not check_mode.is_check(self._config):
-            from clusterspec.lab.stand_ins import classify_substitutes, detect_attached_variants
-
             self.recorder.update(lambda run: classify_substitutes(run, detect_attached_variants(run)))
 
     def _take_deferred_snapshot(self) -> None:
@@ -319,10 +319,8 @@ class Recording:
             return scenario
         if options.get_inventory(self._config).cluster.provider == "none":
             return _with_blamed_causes(scenario)
-        from clusterspec.runner.evidence.causes import assign_causes
-
         self._take_deferred_snapshot()
-        scenario = assign_causes(scenario, self._cause_matcher, self._settings)
+        scenario = run_causes.assign_causes(scenario, self._cause_matcher, self._settings)
         scenario = acceptance.with_accepted_causes(self._config, scenario)
         if not is_planned(scenario.tags):
             # Do not announce an object that a step merely blames: it may be a symptom of another cause.
@@ -369,10 +367,6 @@ class Recording:
         """Annotate each failure with changes to its dependencies. An error here must not lose the verdict."""
         if (fingerprint := self._fingerprint) is None:
             return
-        from clusterspec.check.diagnosis.snapshot import Unavailable, try_observe
-        from clusterspec.verify.changes import runs
-        from clusterspec.verify.scenario_dependencies import ScenarioDependencies
-
         settings, source = options.get_settings(self._config), repository.get_repository_source(self._config)
         checkouts = [*([source.root] if source else ()), settings.inventory.parent, Path()]
         get_dependencies = ScenarioDependencies(fingerprint, self._settings).starts
@@ -421,8 +415,6 @@ def _may_defer_snapshot(config: pytest.Config, selected: Sequence[SelectedScenar
 
 
 def _list_known_issues() -> tuple[Incident, ...]:
-    from clusterspec.runner.evidence.causes import known_causes
-
     return known_causes()
 
 
@@ -450,8 +442,6 @@ def _list_repository_stand_ins(config: pytest.Config) -> tuple[StandIn, ...]:
     """Return the substitute entry for the repository, if the run checks the lab's sample or a copy of it."""
     if (source := repository.get_repository_source(config)) is None:
         return ()
-    from clusterspec.lab.stand_ins import SAMPLE_REPOSITORY, is_sample_repository
-
     return (SAMPLE_REPOSITORY,) if is_sample_repository(source.root) else ()
 
 

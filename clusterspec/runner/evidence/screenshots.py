@@ -4,16 +4,10 @@ An image cannot be searched for secrets, so the page is searched first, and what
 with a TOTP seed anywhere in its DOM gets no screenshot, because it may show the seed as a QR code.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from playwright.sync_api import Page
 
 from clusterspec.runner.evidence import captures
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from clusterspec.core.redaction.redactor import Redactor
+lazy from clusterspec.core.redaction.redactor import Redactor
 
 
 def take_screenshot(page: Page, redactor: Redactor) -> bytes | str:

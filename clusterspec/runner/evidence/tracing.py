@@ -4,8 +4,6 @@ The `walk` module follows the dependencies between Kubernetes objects from the f
 `hops` module repeats a failed request at each stage of its network path, such as DNS, the VPS and the ingress.
 """
 
-from __future__ import annotations
-
 import contextlib
 import hashlib
 import io
@@ -16,7 +14,7 @@ from collections.abc import Callable, Iterator
 from dataclasses import replace
 from functools import cache, lru_cache, partial
 from pathlib import Path
-from typing import TYPE_CHECKING, cast
+from typing import cast
 
 import pytest
 
@@ -35,11 +33,20 @@ from clusterspec.runner.scheduling.ordering import get_shared_state
 from clusterspec.target.inventory import LeftOut
 from clusterspec.target.inventory.write import flatten_inventory
 from clusterspec.target.target import Target
-
-if TYPE_CHECKING:
-    from clusterspec.check.tracing import hops, walk
-    from clusterspec.check.tracing.failed_step import Failure
-    from clusterspec.lab.faults import fault
+lazy from clusterspec.check.diagnosis.causes import get_scenario_name, load_issue_tables
+lazy from clusterspec.check.diagnosis.known_issue import fill_template
+lazy from clusterspec.check.diagnosis.snapshot import (
+    API_TIMEOUT_SECONDS,
+    NODE_TIMEOUT_SECONDS,
+    try_observe,
+    value_or,
+)
+lazy from clusterspec.check.health.logs.sources import Why
+lazy from clusterspec.check.tracing import arbitration, failed_step, hops, walk
+lazy from clusterspec.check.tracing.failed_step import Failure
+lazy from clusterspec.lab.faults import catalogue, context, fault
+lazy from clusterspec.probes.kubernetes import Api
+lazy from clusterspec.probes.network import tcp
 
 TARGET = pytest.StashKey[Callable[[], Target]]()
 """A function that returns the target. Not set in runs that may not collect extra evidence."""
@@ -71,10 +78,6 @@ def trace_failure(
     step = next((step for step in scenario.steps if step.error), None)
     if step is None or scenario.findings:  # violations of a repository check need no tracing
         return
-    from clusterspec.check.diagnosis.snapshot import try_observe, value_or
-    from clusterspec.check.tracing import arbitration, walk
-    from clusterspec.check.tracing.failed_step import Failure
-
     failure = Failure(scenario, step, log.failing, flatten_inventory(options.get_inventory(config)))
     step_findings = arbitration.get_failing_findings(scenario)
     network = value_or(
@@ -110,8 +113,6 @@ def trace_failure(
 
 def _list_unread_logs(snapshot: health.Snapshot) -> Iterator[NotJudged]:
     """Yield the logs that a kubelet did not serve, which might have explained a failure."""
-    from clusterspec.check.health.logs.sources import Why
-
     for why in (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE):
         names = tuple(
             f"{log.pod}, container {log.container}" for log in snapshot.unread_logs if log.why == why
@@ -138,9 +139,6 @@ def make_give_up_check(
         nonlocal next_check_at
         if time.monotonic() < next_check_at:
             return None
-        from clusterspec.check.tracing import failed_step
-        from clusterspec.check.tracing.failed_step import Failure
-
         next_check_at = time.monotonic() + REUSE_SECONDS
         scenario = log.so_far()
         failing = assertion_values.find_failing_elements(observed, until)
@@ -151,12 +149,8 @@ def make_give_up_check(
         needed = _list_required_objects(scenario, failure)
         if not (needed or failed_step.mentions_platform_object(failure)):
             return None
-        from clusterspec.check.tracing import walk
-
         snapshot, _ = _load_snapshot(config, _FAILURE_CHECK_DELAY_SECONDS)
         return walk.find_permanent_failure(failure, snapshot, needed, within) if snapshot else None
-
-    from clusterspec.check.diagnosis.snapshot import try_observe, value_or
 
     # A failure of the analysis must not end the wait.
     return lambda observed, until: (
@@ -166,9 +160,6 @@ def make_give_up_check(
 
 def _list_required_objects(scenario: Scenario, failure: Failure) -> list[str]:
     """Return the objects that a scenario depends on, according to the faults known to fail it."""
-    from clusterspec.check.diagnosis.causes import get_scenario_name
-    from clusterspec.check.diagnosis.known_issue import fill_template
-
     return [
         fill_template(known_fault.object, failure.settings)
         for known_fault in _list_traceable_faults()
@@ -179,9 +170,6 @@ def _list_required_objects(scenario: Scenario, failure: Failure) -> list[str]:
 @cache
 def _list_traceable_faults() -> list[fault.Fault]:
     """Return the faults whose root cause is found by walking the dependency graph, not by a known-issue table."""
-    from clusterspec.check.diagnosis.causes import load_issue_tables
-    from clusterspec.lab.faults import catalogue
-
     known_issue_slugs = {
         issue.slug for name, table in load_issue_tables().items() if name != "named" for issue in table
     }
@@ -196,17 +184,12 @@ def _load_snapshot(config: pytest.Config, max_age_seconds: float) -> tuple[healt
     """Return a cluster snapshot and its JSON, or (None, "") without a target or a responding API server."""
 
     def take() -> str:
-        from clusterspec.check.diagnosis.snapshot import API_TIMEOUT_SECONDS
-        from clusterspec.probes.kubernetes import Api
-
         target = config.stash[TARGET]()
         # Do not record these requests: no scenario needs their permissions.
         api = Api(
             target.kubeconfig, target.vantages["workstation"], timeout=API_TIMEOUT_SECONDS, recorded=False
         )
         return json.dumps(health.to_json(health.capture_snapshot(api)), separators=(",", ":"))
-
-    from clusterspec.check.diagnosis.snapshot import try_observe, value_or
 
     if TARGET not in config.stash:
         return None, ""
@@ -240,8 +223,6 @@ def _store_snapshot(config: pytest.Config, snapshot_json: str, keep: StoreAttach
 def _build_network_probes(
     config: pytest.Config, target: Target, failure: Failure, request: pytest.FixtureRequest | None
 ) -> walk.Network:
-    from clusterspec.check.tracing import hops
-
     workstation, settings = target.vantages["workstation"], failure.settings
     default_client = target.vantages.get("internet", workstation)
     client = next(
@@ -267,11 +248,6 @@ def _build_network_probes(
         name = hashlib.sha256(f"{url} {client.name} {route.roots} {trace_options}".encode()).hexdigest()[:16]
         trace_json = get_shared_state(config).cached(name, make, seconds=REUSE_SECONDS)
         return cast("hops.Trace", facts.decode(json.loads(trace_json)))
-
-    from clusterspec.check.diagnosis.snapshot import NODE_TIMEOUT_SECONDS
-    from clusterspec.check.tracing import walk
-    from clusterspec.lab.faults import context
-    from clusterspec.probes.network import tcp
 
     get_context = cache(partial(context.build_context, target))
     return walk.Network(

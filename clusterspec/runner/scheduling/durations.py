@@ -29,6 +29,8 @@ from clusterspec.runner.scheduling.restart_check import RESTART_CHECK
 from clusterspec.runner.scheduling.shared import SelectedScenario
 from clusterspec.target.progress import reference
 from clusterspec.target.progress.forecast import compute_slowdown
+lazy from clusterspec.check.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
+lazy from clusterspec.target.programs import cache
 
 BUILD = "the lab is built"
 """The key under which the duration of the initial lab build is stored."""
@@ -280,8 +282,6 @@ def pytest_configure_node(node: Any) -> None:
 
 
 def _uses_snapshot(scenario_id: str) -> bool:
-    from clusterspec.check.health.scenarios.definitions import EXTRA_SCENARIOS, SCENARIOS
-
     snapshot_ids = {scenario.id for scenario in (*SCENARIOS.values(), *EXTRA_SCENARIOS.values())}
     return scenario_id.partition("[")[0] in snapshot_ids
 
@@ -301,8 +301,6 @@ def _load_reference_durations(config: pytest.Config) -> Mapping[str, float]:
 
 
 def _get_cache_file(config: pytest.Config) -> Path:
-    from clusterspec.target.programs import cache
-
     cluster_name = quote(options.get_inventory(config).cluster.name, safe="")
     return cache.default_root() / "durations" / f"{cluster_name}.json"
 

@@ -23,6 +23,7 @@ from clusterspec.runner.scheduling.durations import Task
 from clusterspec.runner.scheduling.scheduler import ScenarioScheduler, is_enabled
 from clusterspec.runner.scheduling.shared import SharedRunState
 from clusterspec.runner.verdicts import NOT_RUN
+lazy from clusterspec.lab.faults.catalogue import discover
 
 
 class _FixedInterval(Timeouts):
@@ -108,8 +109,6 @@ def _make_task(item: pytest.Item) -> Task:
     )
     if not injected:
         return task
-    from clusterspec.lab.faults.catalogue import discover
-
     if any(fault.is_expected_to_fail(name) for fault in discover().values() if fault.slug in injected):
         return replace(task, seconds=task.seconds + _FAILURE_EXTRA_SECONDS)
     return task

@@ -1,21 +1,16 @@
 """A product-independent interface for managing an identity provider's users and groups."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING, Protocol
+from typing import Protocol
 from urllib.parse import urlsplit
+lazy from collections.abc import Iterable
+lazy from pathlib import Path
 
 from clusterspec.target.identity.authentik import Authentik
 from clusterspec.target.identity.common import Person
 from clusterspec.target.identity.keycloak import Keycloak
 from clusterspec.target.secret import Secret
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.target.inventory import Identity, ParsedInventory
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.target.inventory import Identity, ParsedInventory
 
 
 class Administration(Protocol):

@@ -4,24 +4,19 @@ The client follows authentik's HTTP API (`/api/v3/`, OpenAPI document schema.yml
 API token as a bearer token. It has not been tested against a running authentik, because the lab has none.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import parse_qsl, urlencode
+lazy from collections.abc import Iterable, Iterator
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import require_shape
 from clusterspec.target.identity.common import Server
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-    from pathlib import Path
-
-    from clusterspec.core.jsonobjects import JsonObject
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.probes.web.http import Response
-    from clusterspec.target.identity.common import Person
-    from clusterspec.target.secret import Secret
+lazy from clusterspec.core.jsonobjects import JsonObject
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.web.http import Response
+lazy from clusterspec.target.identity.common import Person
+lazy from clusterspec.target.secret import Secret
 
 _PAGE_SIZE = 100
 _OK = range(200, 300)

@@ -3,18 +3,14 @@
 from __future__ import annotations
 
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
+lazy from pathlib import Path
 
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, Truncated
 from clusterspec.probes.web import http
 from clusterspec.target.secret import Secret
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.probes.web.http import Response
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.web.http import Response
 
 REQUEST_TIMEOUT_SECONDS = 15.0
 """The request timeout in seconds. It is long because a provider responds slowly right after it starts."""

@@ -3,23 +3,18 @@
 Source: Keycloak 26, Admin REST API; the token comes from the password grant of the client `admin-cli` in `master`.
 """
 
-from __future__ import annotations
-
 import json
 import time
 from dataclasses import replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
 from urllib.parse import quote, urlencode
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import parse_json_object
 from clusterspec.target.identity.common import Server
 from clusterspec.target.secret import Secret
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.probes.web.http import Response
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.web.http import Response
 
 _TOKEN_REFRESH_SECONDS = 30.0
 """Seconds until a new token is requested; a token is valid for a minute."""

@@ -6,16 +6,13 @@ Source: Keycloak 26, Admin REST API, Authentication Management; the Server Admin
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import quote
+lazy from collections.abc import Iterator, Mapping
 
 from clusterspec.core.jsonobjects import get_mapping
-
-if TYPE_CHECKING:
-    from collections.abc import Iterator, Mapping
-
-    from clusterspec.core.jsonobjects import JsonObject
-    from clusterspec.target.identity.keycloak import Keycloak
+lazy from clusterspec.core.jsonobjects import JsonObject
+lazy from clusterspec.target.identity.keycloak import Keycloak
 
 BUILT_IN_FLOW = "browser"
 """The built-in flow of every realm."""

@@ -4,8 +4,6 @@ A terminal gets a display that is redrawn in place. Any other stream, such as a 
 minute. All lines can also be written to a details file.
 """
 
-from __future__ import annotations
-
 import contextlib
 import math
 import os
@@ -15,15 +13,14 @@ from collections import deque
 from collections.abc import Callable
 from dataclasses import dataclass
 from pathlib import Path
-from typing import TYPE_CHECKING, Self, TextIO
+from typing import Self, TextIO
 
 from clusterspec.core.state import permissions
 from clusterspec.core.text import truncate_end
 from clusterspec.target.progress.forecast import Stage, TimeEstimator, format_time_left
 from clusterspec.target.progress.status import ProgressStatus, TaskRow, format_minutes
-
-if TYPE_CHECKING:
-    from clusterspec.target.progress.live import StatusArea
+lazy from clusterspec.target.progress import live as drawing
+lazy from clusterspec.target.progress.live import StatusArea
 
 LOG_INTERVAL_SECONDS = 60.0
 """Seconds between two status lines in a log."""
@@ -100,8 +97,6 @@ class ProgressDisplay:
         self._ended = threading.Event()
         self._thread = threading.Thread(target=self._run, name="display", daemon=True)
         if live and stream is not None and is_interactive(stream):
-            from clusterspec.target.progress import live as drawing  # noqa: PLC0415 - a log does not need rich
-
             self._screen = drawing.StatusArea(stream, colours=colours)
 
     def __enter__(self) -> Self:

@@ -20,6 +20,8 @@ import tempfile
 from collections.abc import Generator, Iterator
 from pathlib import Path
 
+lazy from clusterspec.probes.waiting import Timeouts, eventually
+
 LOCK_FILE_NAME = "alive"
 _HIDDEN_PREFIX = "."
 _PROC = Path("/proc")
@@ -82,8 +84,6 @@ def find_orphaned_folders(kind: str) -> tuple[Path, ...]:
 
 def remove(directory: Path) -> None:
     """Kill the processes that use the folder, and remove it. Raises NeverHappened if they do not exit."""
-    from clusterspec.probes.waiting import Timeouts, eventually  # noqa: PLC0415 - slow to import, and rarely needed
-
     eventually(
         lambda: _kill_processes_using(directory),
         lambda pids: not pids,

@@ -23,6 +23,7 @@ from clusterspec.verify.changes import data_locations, dependencies, fields, key
 from clusterspec.verify.changes.dependencies import CONTROLLER_KINDS, Dependencies, get_custom_api_group
 from clusterspec.verify.changes.key import HmacKey
 from clusterspec.verify.changes.model import DesiredState, Fingerprint, Revision
+lazy from clusterspec.check.health.snapshots import files
 
 _CONTROLLER_INTERNAL_KINDS = frozenset(
     {"CiliumNode", "CSINode", "EndpointSlice", "Event", "HelmChart", "PersistentVolume", "VolumeAttachment"}
@@ -59,8 +60,6 @@ def build_from_objects(
 
     `complete` lists, for each kind, the namespaces for which `items` contains all objects.
     """
-    from clusterspec.check.health.snapshots import files  # noqa: PLC0415 - a live check does not need the readers of dumps
-
     builder = _FingerprintBuilder(secret)
     builder.read(items)
     return builder.fingerprint(files.snapshot_from_objects(items, (), taken, complete))

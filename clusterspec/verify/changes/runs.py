@@ -1,21 +1,18 @@
 """Saves a run's fingerprint and annotates its failures with recent changes."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import suppress
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 from clusterspec.core.redaction.redactor import Redactor, SecretFound
 from clusterspec.reports.record import store
 from clusterspec.reports.record.model import Run
 from clusterspec.verify.changes import files
 from clusterspec.verify.changes.model import Fingerprint
-
-if TYPE_CHECKING:
-    from clusterspec.verify.changes.suspects import PathStartFinder
+lazy from clusterspec.verify.changes import suspects
+lazy from clusterspec.verify.changes.history import PastRuns
+lazy from clusterspec.verify.changes.suspects import PathStartFinder
 
 
 def save_fingerprint(fingerprint: Fingerprint, folder: Path, redactor: Redactor) -> None:
@@ -38,9 +35,6 @@ def annotate_with_changes(
     """
     if not any(scenario.verdict.red for scenario in run.scenarios):
         return run
-    from clusterspec.verify.changes import suspects  # noqa: PLC0415 - a green run needs neither
-    from clusterspec.verify.changes.history import PastRuns  # noqa: PLC0415
-
     return replace(
         run,
         scenarios=suspects.annotate_failures(

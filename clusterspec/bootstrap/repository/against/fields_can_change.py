@@ -8,6 +8,8 @@ from collections.abc import Iterator, Mapping
 from decimal import Decimal
 from typing import Any
 
+lazy from kubernetes.utils import parse_quantity
+
 from clusterspec.bootstrap.repository.against import owners, pruning
 from clusterspec.bootstrap.repository.against.owners import OwnedObject, Ownership
 from clusterspec.bootstrap.repository.decision import Decision, Violation
@@ -136,8 +138,6 @@ def _normalize_value(value: Any) -> Any:
 def _parse_quantity(quantity: object) -> Decimal | None:
     if quantity is None:
         return None
-    from kubernetes.utils import parse_quantity  # noqa: PLC0415 - slow to import
-
     try:
         return parse_quantity(str(quantity))
     except ValueError, ArithmeticError:

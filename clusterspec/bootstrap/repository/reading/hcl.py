@@ -3,12 +3,11 @@
 References to variables and locals are replaced by their values where the files determine them.
 """
 
-from __future__ import annotations
-
 from collections.abc import Generator, Iterator
 from contextlib import contextmanager
 from dataclasses import dataclass, field
-from typing import TYPE_CHECKING
+
+lazy from tree_sitter import Node
 
 from clusterspec.bootstrap.repository.reading import limits, trees
 from clusterspec.bootstrap.repository.reading.files import CheckoutFiles
@@ -20,9 +19,6 @@ from clusterspec.bootstrap.repository.reading.hcl_values import (
 )
 from clusterspec.bootstrap.repository.reading.paths import HIDDEN_FOLDER, folder_of
 from clusterspec.bootstrap.repository.values import FileLocation, Map, UnreadFile, find_line
-
-if TYPE_CHECKING:
-    from tree_sitter import Node
 
 SUFFIXES = (".tf", ".tofu")
 

@@ -17,6 +17,8 @@ from typing import IO
 
 from clusterspec.bootstrap.repository.reading import limits
 from clusterspec.bootstrap.repository.values import FileLocation
+lazy from clusterspec.target.inventory.problem import UserError
+lazy from clusterspec.target.programs import conda
 
 _INVALID_PROXY = "http://127.0.0.1:99999"
 """A proxy with a port that cannot exist: a request fails before anything is dialled."""
@@ -46,9 +48,6 @@ def render_command(program: str) -> tuple[str, ...]:
     # `make setup` installs both programs next to the Python interpreter.
     if executable := shutil.which(program) or shutil.which(program, path=Path(sys.executable).parent):
         return os.path.abspath(executable), verb  # noqa: PTH100 - symlinks must not be resolved
-    from clusterspec.target.inventory.problem import UserError  # noqa: PLC0415 - slow to import, and rarely needed
-    from clusterspec.target.programs import conda  # noqa: PLC0415
-
     problem = f": install it, or set {DOWNLOAD_VARIABLE}=1 to download its pinned build from conda-forge"
     try:
         if os.environ.get(DOWNLOAD_VARIABLE) == "1":

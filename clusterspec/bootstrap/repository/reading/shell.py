@@ -1,12 +1,11 @@
 """Extract the commands of shell scripts with tree-sitter's Bash grammar."""
 
-from __future__ import annotations
-
 import re
 import subprocess
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass
-from typing import TYPE_CHECKING
+
+lazy from tree_sitter import Node
 
 from clusterspec.bootstrap.repository.reading import limits, trees
 from clusterspec.bootstrap.repository.reading.files import CheckoutFiles
@@ -14,9 +13,6 @@ from clusterspec.bootstrap.repository.reading.hcl import Block, all_blocks
 from clusterspec.bootstrap.repository.reading.hcl_values import source_text
 from clusterspec.bootstrap.repository.reading.paths import HIDDEN_FOLDER, file_name_of
 from clusterspec.bootstrap.repository.values import Expression, FileLocation, UnreadFile
-
-if TYPE_CHECKING:
-    from tree_sitter import Node
 
 _SHEBANG = re.compile(r"^#!.*\b(?:ba|da|k|z)?sh\b")
 _SUFFIXES = (".sh", ".bash")

@@ -1,17 +1,14 @@
 """Parse source files with tree-sitter, within a CPU time limit."""
 
-from __future__ import annotations
-
 import importlib
 import time
 from functools import cache
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from tree_sitter import Language, Node, Parser
 
 from clusterspec.bootstrap.repository.reading import limits
 from clusterspec.core import extras
-
-if TYPE_CHECKING:
-    from tree_sitter import Node, Parser
 
 _CHUNK_BYTES = 1024
 
@@ -39,6 +36,4 @@ def parse_source(language: str, source: bytes) -> Node:
 @cache
 def _load_parser(language: str) -> Parser:
     extras.require("repository")
-    from tree_sitter import Language, Parser  # noqa: PLC0415 - optional dependency
-
     return Parser(Language(importlib.import_module(f"tree_sitter_{language}").language()))

@@ -2,6 +2,8 @@
 
 from contextlib import suppress
 
+lazy from cryptography import x509
+
 from clusterspec.core.jsonobjects import JsonObject
 
 _KEY_ID_BYTES = 8
@@ -9,8 +11,6 @@ _KEY_ID_BYTES = 8
 
 def parse_public_fields(pem: str) -> JsonObject:
     """Return the public fields of a PEM certificate; empty if the text is not a certificate."""
-    from cryptography import x509  # noqa: PLC0415 - a slow import, and most snapshots have no values of Secrets
-
     with suppress(ValueError, x509.InvalidVersion, x509.DuplicateExtension):
         leaf = x509.load_pem_x509_certificate(pem.encode())
         times = {"notBefore": leaf.not_valid_before_utc, "notAfter": leaf.not_valid_after_utc}

@@ -1,16 +1,11 @@
 """Optional nodes, such as laptops, which may be offline without causing a finding."""
-# ruff: noqa: PLC0415 - slow imports wait until they are needed
-
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 
 from clusterspec.core.findings.ref import Ref
 from clusterspec.core.kube.node_selectors import is_optional
 from clusterspec.core.kube.status import is_condition_true
-
-if TYPE_CHECKING:
-    from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.check.health.nodes.roles import is_control_plane
+lazy from clusterspec.check.health.snapshot import Snapshot
+lazy from clusterspec.core.kube.conditions import get_condition
 
 
 def is_optional_node(snapshot: Snapshot, node: Ref | str) -> bool:
@@ -35,9 +30,6 @@ def build_node_remediation(snapshot: Snapshot, node: Ref, otherwise: str) -> str
 
     An unresponsive worker may be switched off on purpose, so its advice also mentions `optional_nodes`.
     """
-    from clusterspec.check.health.nodes.roles import is_control_plane
-    from clusterspec.core.kube.conditions import get_condition
-
     item = snapshot.get(node)
     if get_condition(item, "Ready").get("status") != "Unknown" or is_control_plane(item):
         return otherwise

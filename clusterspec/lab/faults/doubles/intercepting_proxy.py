@@ -7,8 +7,6 @@ proxy drops them and closes the connection after LINGER seconds. It needs only t
 standard library, so it starts with any Python.
 """
 
-from __future__ import annotations
-
 import asyncio
 import sys
 

@@ -3,15 +3,9 @@
 The keys survive a rebuild, as those machines do.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 KEYS = ("backup", "backup_host", "deploy", "git_host", "operator", "vps_host")
 

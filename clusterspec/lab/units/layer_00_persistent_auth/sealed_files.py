@@ -3,23 +3,17 @@
 A file is sealed once and survives a rebuild like the key pair: the next cluster decrypts the same file.
 """
 
-from __future__ import annotations
-
 import base64
 import json
 import secrets
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
+lazy from pathlib import Path
 
 import yaml
 
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 NAME, NAMESPACE, KEY = "attic-jwt-token", "nix-cache", "jwt-token"
 """The Secret with the key that signs access tokens for Attic, the Nix binary cache."""

@@ -1,9 +1,6 @@
 """The Sealed Secrets key pair, which survives a rebuild."""
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
@@ -12,9 +9,7 @@ from cryptography.hazmat.primitives.asymmetric import rsa
 from clusterspec.target import certificates
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _BITS = 4096
 

@@ -4,25 +4,19 @@ The servers validate hostnames through the public resolver. They generate new ro
 stores for the clients that must trust them.
 """
 
-from __future__ import annotations
-
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
+lazy from collections.abc import Mapping
+lazy from pathlib import Path
 
 from clusterspec.probes.web import http
 from clusterspec.probes.web.http import Response
 from clusterspec.target import certificates
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.target.inventory import AcmeEnvironment
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.target.inventory import AcmeEnvironment
 
 HOST = "internet"
 _DNS_PORT = 53

@@ -1,16 +1,11 @@
 """A webhook outside the cluster that stores Alertmanager's notifications, in place of the owner's pager."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.web import http
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 HOST, NAME = "internet", "alerts.example"
 URL = f"http://{NAME}/cgi-bin/notifications"

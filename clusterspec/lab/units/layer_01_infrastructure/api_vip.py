@@ -1,15 +1,9 @@
 """The API VIP. Keepalived replaces the Talos virtual IP: one ready control-plane node holds it."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab.units.layer_01_infrastructure.apiserver import check_health
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 HIGHEST_VRRP_PRIORITY = 150
 

@@ -3,17 +3,11 @@
 Each server binds to 0.0.0.0, because binding only to IPv6 has caused an incident on the real platform.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.cluster.etcd import etcd_client_url
 from clusterspec.probes.kubernetes import ApiHealth, api_health
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 PKI = "/etc/kubernetes/pki"
 AUDIT_POLICY, AUDIT_LOG = "/etc/kubernetes/audit.yaml", "/var/log/kubernetes/audit.log"

@@ -4,17 +4,12 @@ Each cluster has its own folder, so that the first backup of a new, empty cluste
 latest backup.
 """
 
-from __future__ import annotations
-
 import hashlib
 import shutil
-from typing import TYPE_CHECKING
 
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 HOST, NAME, PORT, USER = "parent", "backups.example", 2222, "restic"
 DISK = "/var/lib/disks"

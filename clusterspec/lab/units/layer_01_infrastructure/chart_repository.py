@@ -1,19 +1,14 @@
 """A Helm repository outside the cluster that serves the upstream charts, in place of their public repositories."""
 
-from __future__ import annotations
-
 import shutil
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.lab.artifacts import charts, manifests
 from clusterspec.lab.artifacts.build import MANIFESTS
 from clusterspec.probes.web import http
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 HOST, NAME = "parent", "charts.example"
 _FOLDER = "/srv/charts"

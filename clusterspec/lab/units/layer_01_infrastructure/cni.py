@@ -4,17 +4,11 @@ Flannel in host-gateway mode replaces Cilium's native routing: direct routes bet
 masquerading only for external destinations. The reference CNI plugins connect the pods.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab import network
 from clusterspec.lab.units.layer_01_infrastructure import pod_networks
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 IDENTITY = "system:cni:flannel"
 

@@ -1,16 +1,10 @@
 """The container runtime of each node, with the lab's images in its store."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab import images
 from clusterspec.lab.artifacts.build import IMAGES
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 PLUGINS = ("bridge", "host-local", "loopback", "portmap")
 """The reference CNI plugins of Debian's package."""

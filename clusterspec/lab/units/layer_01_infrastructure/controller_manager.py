@@ -1,15 +1,9 @@
 """The controller manager: one instance on each control-plane node, of which one is the leader."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.kubernetes import lease_holder
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 PKI = "/etc/kubernetes/pki"
 CONFIG = "/etc/kubernetes/controller-manager.conf"

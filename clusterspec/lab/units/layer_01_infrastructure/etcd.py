@@ -1,16 +1,10 @@
 """etcd: one member on each control-plane node."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.cluster.etcd import Certificates, etcd_client_url, get_member_status
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 PKI = "/etc/kubernetes/pki/etcd"
 

@@ -1,15 +1,9 @@
 """The kubelet of each node."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.kubernetes import nodes
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

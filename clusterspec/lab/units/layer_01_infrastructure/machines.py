@@ -1,19 +1,14 @@
 """Boot the nodes, the VPS, the internet host and the parent DNS host, each running only its supervisor."""
 
-from __future__ import annotations
-
 import contextlib
 import queue
 import threading
-from typing import TYPE_CHECKING
 
 from clusterspec.lab import machine
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
-    from clusterspec.lab.topology import Host
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.topology import Host
 
 _PARALLEL_BOOTS = 4
 

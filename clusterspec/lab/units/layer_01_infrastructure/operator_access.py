@@ -1,15 +1,9 @@
 """The operator's permissions: the administrator's kubeconfig has the role cluster-admin."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.kubernetes import identity
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

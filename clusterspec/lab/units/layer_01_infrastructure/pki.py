@@ -3,20 +3,14 @@
 Each build creates new ones; certificates of an earlier cluster are not valid.
 """
 
-from __future__ import annotations
-
 import shutil
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.target import certificates
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
-    from clusterspec.lab.topology import Host
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.topology import Host
 
 _SHARED_KEY_PAIRS = ("ca", "front-proxy-ca", "etcd/ca", "sa")
 VIP_CHECK = "api-vip-check"

@@ -1,15 +1,9 @@
 """The pod network (podCIDR) that the controller manager assigns to each node."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.kubernetes import nodes
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def pod_cidrs_by_node(lab: Lab) -> dict[str, str]:

@@ -1,14 +1,9 @@
 """Install the lab's persistent key pair before the sealed-secrets controller starts and generates its own."""
 
-from __future__ import annotations
-
 import base64
-from typing import TYPE_CHECKING
 
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

@@ -1,14 +1,8 @@
 """SSH servers on the VPS and the internet host, so that a test run in a pod can probe from those hosts."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 HOSTS = ("vps", "internet")
 

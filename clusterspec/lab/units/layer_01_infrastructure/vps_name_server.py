@@ -1,10 +1,7 @@
 """The secondary DNS server on the VPS. It starts before the primary, with an empty zone."""
 
-from __future__ import annotations
-
 import contextlib
 import sqlite3
-from typing import TYPE_CHECKING
 
 from clusterspec.lab.artifacts import system
 from clusterspec.lab.artifacts.system_path import SystemPath
@@ -12,9 +9,7 @@ from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 HOST = "vps"
 SCHEMA = SystemPath("/usr/share/pdns-backend-sqlite3/schema/schema.sqlite3.sql")

@@ -1,17 +1,11 @@
 """The nginx proxy on the VPS, which passes TLS for the cluster's hostnames through by SNI and serves the rest."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
 from clusterspec.target import certificates
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 HOST = "vps"
 _UNKNOWN_HOSTNAME = "unknown.invalid"

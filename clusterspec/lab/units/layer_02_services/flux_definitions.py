@@ -1,15 +1,9 @@
 """Install the Flux CRDs first, so that the controllers and their objects can then be applied in one step."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab.artifacts.build import MANIFESTS
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 CONTROLLERS = ("source-controller", "kustomize-controller", "notification-controller")
 SIMULATED_CONTROLLER = "helm-controller"

@@ -3,20 +3,14 @@
 The Secrets are created before Flux applies the manifests, so that no pod has to wait for them.
 """
 
-from __future__ import annotations
-
 import base64
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.lab.units import credentials
 from clusterspec.lab.units.layer_01_infrastructure import pki
 from clusterspec.lab.units.layer_02_services import powerdns_api, vault_api, webhook_certificate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

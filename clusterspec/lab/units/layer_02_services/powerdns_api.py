@@ -4,17 +4,15 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec.lab.units import credentials
 from clusterspec.probes.kubernetes import service
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.target.secret import Secret
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.target.secret import Secret
 
 NAMESPACE = "dns-system"
 SOA_EXPIRE = 7 * 24 * 3600

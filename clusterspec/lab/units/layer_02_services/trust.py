@@ -3,23 +3,17 @@
 This replaces trust-manager, but only a bootstrap updates the bundles.
 """
 
-from __future__ import annotations
-
 import base64
 import hashlib
 import json
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.lab.units import outputs
 from clusterspec.lab.units.layer_01_infrastructure import acme
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 SECRET = "cluster-root-ca-secret"  # noqa: S105 - a Secret's name
 

@@ -4,19 +4,16 @@ from __future__ import annotations
 
 import json
 from dataclasses import dataclass, replace
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from pathlib import Path
 
 from clusterspec.lab.units import credentials
 from clusterspec.lab.units.layer_02_services import trust
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
-    from clusterspec.probes.vantage import Vantage
-    from clusterspec.target.secret import Secret
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.target.secret import Secret
 
 SERVICE = "instance"
 REPLICAS = tuple(f"{SERVICE}-{number}" for number in range(3))

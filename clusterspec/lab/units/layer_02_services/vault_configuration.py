@@ -4,22 +4,17 @@ A client secret is generated here once and stored in Vault, from which the ident
 read it. Correct settings are not written again.
 """
 
-from __future__ import annotations
-
 import secrets
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Mapping
 
 from clusterspec.lab.units import outputs
 from clusterspec.lab.units.layer_02_services import vault_api
 from clusterspec.lab.units.layer_02_services.vault_api import Refused
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.lab.lab import Lab
-    from clusterspec.lab.units.layer_02_services.vault_api import Vault
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.units.layer_02_services.vault_api import Vault
 
 KV, KUBERNETES = "kv", "kubernetes"
 """The mounts of the secrets engine and of the Kubernetes auth method."""

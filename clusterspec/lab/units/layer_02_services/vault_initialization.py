@@ -5,10 +5,8 @@ first one is initialized would create a second cluster, or crash. This unit init
 calls the others' API to join it. It stores the root token in a Secret of the cluster, and nowhere else.
 """
 
-from __future__ import annotations
-
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, Any
+from typing import Any
 
 from clusterspec.lab.units import credentials
 from clusterspec.lab.units.layer_02_services import vault_api
@@ -22,9 +20,7 @@ from clusterspec.probes.kubernetes import workloads
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
 from clusterspec.target.secret import Secret
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 STABILIZATION_TIME = "1s"
 """How long a server must be stable before it becomes a voter. The default is 10 s."""

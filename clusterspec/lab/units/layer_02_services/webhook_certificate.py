@@ -4,22 +4,16 @@ MetalLB would generate one and restart to read it. That takes up to a minute, un
 and looks like a crash. MetalLB keeps an existing certificate if it is valid.
 """
 
-from __future__ import annotations
-
 import base64
 import datetime as dt
-from typing import TYPE_CHECKING
+lazy from pathlib import Path
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import rsa
 
 from clusterspec.target import certificates
-
-if TYPE_CHECKING:
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 AUTHORITY, ORGANISATION = "cert", "metallb"
 """The subject of MetalLB's CA. MetalLB rejects any other subject."""

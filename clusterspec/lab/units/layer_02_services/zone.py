@@ -4,10 +4,9 @@ Correct records are not written again, so that another build does not raise the 
 ignored. The zone is Native: PowerDNS sends no NOTIFY, and the VPS retrieves the zone by AXFR.
 """
 
-from __future__ import annotations
-
 import datetime as dt
-from typing import TYPE_CHECKING, Any
+from typing import Any
+lazy from collections.abc import Iterable, Iterator
 
 from clusterspec.lab.units import credentials, outputs
 from clusterspec.lab.units.layer_02_services import powerdns_api
@@ -15,14 +14,10 @@ from clusterspec.lab.units.layer_02_services.powerdns_api import NAMESPACE, SOA_
 from clusterspec.probes.nameservers import dns
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from collections.abc import Iterable, Iterator
-
-    from clusterspec.lab.lab import Lab
-    from clusterspec.lab.units.layer_02_services.powerdns_api import PowerDns
-    from clusterspec.target.inventory import StrictInventory
-    from clusterspec.target.secret import Secret
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.units.layer_02_services.powerdns_api import PowerDns
+lazy from clusterspec.target.inventory import StrictInventory
+lazy from clusterspec.target.secret import Secret
 
 TTL = 3600
 """The TTL in seconds of the records that this unit writes, as on the real platform."""

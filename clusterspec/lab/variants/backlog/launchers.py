@@ -1,13 +1,7 @@
 """Install Debian programs on the VPS, where scenarios run them as the remote peer of an application."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab.variants.backlog.programs import artifact_folder, path_on_machine
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def install(lab: Lab, pin: str, program: str) -> None:

@@ -1,16 +1,11 @@
 """Locate the programs that the `backlog` lab variant runs outside of pods."""
 
-from __future__ import annotations
-
 from pathlib import Path, PurePosixPath
-from typing import TYPE_CHECKING
 
 from clusterspec.lab.artifacts import pins, toolchain, trees
 from clusterspec.target.programs import cache
 from clusterspec.target.programs.cache_layout import CacheLayout
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _ARTIFACTS_MOUNT_POINT = PurePosixPath("/opt/clusterspec/artifacts")
 

@@ -1,16 +1,10 @@
 """Example applications for Velero and K8up. Each is named after its namespace and has a marker file on its PVC."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from collections.abc import Mapping
 
 from clusterspec.lab.units import rollout
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 PHOTOS, DOCUMENTS = "photos", "documents"
 

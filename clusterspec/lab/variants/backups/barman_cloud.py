@@ -1,9 +1,6 @@
 """The database of the variant `postgres`, backed up by CloudNativePG's plugin barman-cloud."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes
@@ -14,9 +11,7 @@ from clusterspec.lab.units import rollout
 from clusterspec.lab.variants.postgres import database, store
 from clusterspec.target import certificates
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 NAMESPACE, SERVICE = "cnpg-system", "barman-cloud"
 

@@ -1,16 +1,11 @@
 """The node and the object store of the variant `postgres`, with volumes that Velero can read."""
 
-from __future__ import annotations
-
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from clusterspec.lab.variants.postgres import infrastructure, store
 from clusterspec.lab.variants.postgres.layout import topology
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
-    from clusterspec.target.graph import Unit
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.target.graph import Unit
 
 __all__ = ["UNITS", "topology"]
 

@@ -1,18 +1,12 @@
 """K8up's operator, with a Schedule for one namespace and a first Backup."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.core.jsonobjects import get_list
 from clusterspec.lab.units import credentials, rollout
 from clusterspec.lab.variants.backups.applications import DOCUMENTS
 from clusterspec.lab.variants.postgres import store
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 NAMESPACE, FIRST_BACKUP = "k8up-system", "first"
 SECRET = "restic"  # noqa: S105 - a name

@@ -1,18 +1,12 @@
 """Install Velero with `velero install`, and create a Schedule for one namespace and its first Backup."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.lab.units import credentials, rollout
 from clusterspec.lab.variants.backups.applications import PHOTOS
 from clusterspec.lab.variants.postgres import store
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 NAMESPACE, LOCATION, FIRST_BACKUP = "velero", "default", f"{PHOTOS}-first"
 _OBJECTS = f"/apis/velero.io/v1/namespaces/{NAMESPACE}"

@@ -5,14 +5,11 @@ namespace and to the root of its machine's cgroup namespace. It pins them in a B
 in that machine, so all these programs are removed with the machine.
 """
 
-from __future__ import annotations
-
 import json
 import shutil
 import tarfile
 from dataclasses import replace
 from pathlib import Path
-from typing import TYPE_CHECKING
 
 import yaml
 
@@ -23,10 +20,8 @@ from clusterspec.lab.units.layer_01_infrastructure import cni, nodes
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
 from clusterspec.target.inventory.problem import UserError
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
-    from clusterspec.probes.vantage import Completed
+lazy from clusterspec.lab.lab import Lab
+lazy from clusterspec.probes.vantage import Completed
 
 RELEASE, NAMESPACE = "cilium", "kube-system"
 PRIVATE_MOUNTS_DIR = "/var/lib/cilium-lab"

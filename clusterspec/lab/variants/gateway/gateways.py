@@ -1,9 +1,8 @@
 """The request path: the router's port forwarding, the Gateway API and Traefik CRDs, and the Gateway addresses."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable, Iterable, Mapping
+lazy from pathlib import Path
 
 import yaml
 
@@ -12,12 +11,7 @@ from clusterspec.lab.variants.gateway import layout
 from clusterspec.probes.web.http import Response
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Iterable, Mapping
-    from pathlib import Path
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _TRAEFIK_KINDS = (
     *("IngressRoute", "IngressRouteTCP", "IngressRouteUDP", "Middleware", "MiddlewareTCP"),

@@ -1,16 +1,10 @@
 """Write the `workstation` script, which runs a command with the network access of the owner's workstation."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab import network
 from clusterspec.lab.artifacts import tools
 from clusterspec.lab.units.layer_01_infrastructure import acme
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

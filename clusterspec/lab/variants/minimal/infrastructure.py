@@ -1,17 +1,12 @@
 """The single node's pod network, VIPs and volumes, which controllers provide in the full lab."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from functools import partial
-from typing import TYPE_CHECKING
 
 from clusterspec.lab import network
 from clusterspec.lab.units.layer_01_infrastructure import cni, etcd, pod_networks
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _VOLUME_FOLDER = "var/lib/volumes"
 _PVC_BY_NAMESPACE = {"dns-system": "data-mariadb-0", "gitea": "gitea", "identity": "keycloak"}

@@ -1,9 +1,5 @@
 """The websites' DNS records and TLS certificate, which external-dns and cert-manager provide in the full lab."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab import machine
 from clusterspec.lab.units.layer_01_infrastructure import acme
 from clusterspec.lab.units.layer_02_services import powerdns_api, zone
@@ -11,9 +7,7 @@ from clusterspec.lab.units.layer_02_services.platform_secrets import read_base64
 from clusterspec.probes.nameservers import dns
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _LEGO_FOLDER = "var/lib/lego"
 

@@ -1,9 +1,7 @@
 """Install the CRDs and ClusterRole of prometheus-operator, and supply the lab's alert rules for a PrometheusRule."""
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
+lazy from collections.abc import Callable, Mapping
 
 import yaml
 
@@ -11,11 +9,7 @@ from clusterspec.core import paths
 from clusterspec.lab.units import rollout
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _KINDS = ("podmonitors", "probes", "prometheuses", "prometheusrules", "servicemonitors")
 """The CRDs to install. Others would waste API server memory, and the operator skips controllers without a CRD."""

@@ -1,14 +1,9 @@
 """A Talos-style bootstrap token: it never expires, and two ClusterRoleBindings refer to its group."""
 
-from __future__ import annotations
-
 import hashlib
-from typing import TYPE_CHECKING
 
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:

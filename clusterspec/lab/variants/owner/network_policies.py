@@ -1,11 +1,8 @@
 """Install the CNI's NetworkPolicy agent so that it looks like a release of Terraform's Helm provider."""
 
-from __future__ import annotations
-
 import base64
 import gzip
 import json
-from typing import TYPE_CHECKING
 
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.lab.units import rollout
@@ -13,9 +10,7 @@ from clusterspec.probes.outcomes import TimedOut
 from clusterspec.probes.web import http
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 RELEASE = "flannel"
 MANAGER = "terraform-provider-helm_v3.1.0_x5"

@@ -1,17 +1,11 @@
 """CloudNativePG from the manifest of its release, a database with one known row, and its first backup."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.lab.units import rollout
 from clusterspec.lab.variants.postgres import store
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 NAME, INSTANCES = "orders", 2
 _OBJECTS = f"/apis/postgresql.cnpg.io/v1/namespaces/{store.NAMESPACE}"

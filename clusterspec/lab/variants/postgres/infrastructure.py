@@ -1,10 +1,7 @@
 """Build Kubernetes with the default lab's units, with volumes on the node's disk and enforced NetworkPolicies."""
 
-from __future__ import annotations
-
 from dataclasses import replace
 from string import Template
-from typing import TYPE_CHECKING
 
 from clusterspec.lab import network, variants
 from clusterspec.lab.units import rollout
@@ -28,9 +25,7 @@ from clusterspec.lab.units.layer_01_infrastructure import (
     scheduler,
 )
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _PROVISIONER = variants.VARIANTS_DIR / "gateway/platform/k8s/volumes/provisioner.yaml"
 

@@ -1,9 +1,6 @@
 """An S3 server on a machine beside the cluster. It checks the signature of every request."""
 
-from __future__ import annotations
-
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.lab.units import credentials
 from clusterspec.lab.variants.postgres import layout
@@ -11,9 +8,7 @@ from clusterspec.probes.web import http
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
 from clusterspec.target.secret import Secret
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 PROGRAM, BUCKET = "rclone", "backups"
 NAMESPACE, SECRET = "shop", "object-store"

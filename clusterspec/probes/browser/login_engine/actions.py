@@ -10,12 +10,9 @@
 A click or a submission needs evidence that the page belongs to the login, and not to an application.
 """
 
-from __future__ import annotations
-
 from contextlib import suppress
 from dataclasses import replace
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser import forms, page_checks
 from clusterspec.probes.browser.content import find_way_forward
@@ -25,11 +22,9 @@ from clusterspec.probes.browser.screens import Control, Screen
 from clusterspec.probes.browser.session import host_and_port_of, host_of, strip_query
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.web.login_labels import LOCAL_LOGIN
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.login_engine.credentials import Credentials
-    from clusterspec.probes.browser.login_engine.driver import Driver
-    from clusterspec.probes.browser.login_engine.progress import Progress
+lazy from clusterspec.probes.browser.login_engine.credentials import Credentials
+lazy from clusterspec.probes.browser.login_engine.driver import Driver
+lazy from clusterspec.probes.browser.login_engine.progress import Progress
 
 
 class Actions:

@@ -4,11 +4,8 @@ Both sides open in new tabs and are only observed. A page that merely lacks a lo
 error page lacks it too.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import urljoin
 
 from clusterspec.probes import deadlines
@@ -30,10 +27,8 @@ from clusterspec.probes.browser.login_engine.waits import (
 from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, strip_query
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.web.barriers import is_same_page
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.login_engine.driver import Driver
-    from clusterspec.probes.browser.screens import Screen
+lazy from clusterspec.probes.browser.login_engine.driver import Driver
+lazy from clusterspec.probes.browser.screens import Screen
 
 
 def compare_sessions(

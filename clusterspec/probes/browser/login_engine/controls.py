@@ -1,11 +1,8 @@
 """Choose the controls of a login page. The names in a request take precedence over the heuristics of `forms`."""
 
-from __future__ import annotations
-
 import re
 from collections.abc import Collection, Iterable
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser import forms
 from clusterspec.probes.browser.screens import Control
@@ -14,10 +11,8 @@ from clusterspec.probes.web.barriers import is_login_endpoint
 from clusterspec.probes.web.login_forms import LOGIN_WORDS, Form
 from clusterspec.probes.web.login_labels import LOCAL_LOGIN
 from clusterspec.probes.web.readings import simplify_typography
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.login_engine.request import LoginRequest
-    from clusterspec.probes.browser.screens import Screen
+lazy from clusterspec.probes.browser.login_engine.request import LoginRequest
+lazy from clusterspec.probes.browser.screens import Screen
 
 TEXT_INDEX = -1
 """The index of a control that is only a line of text."""

@@ -1,17 +1,12 @@
 """Supply a user's password and one-time codes to a login, but never after a rejection."""
 
-from __future__ import annotations
-
 from contextlib import ExitStack
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.probes import refusals
 from clusterspec.probes.browser import totp
 from clusterspec.probes.browser.session import host_and_port_of
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.login_engine.driver import Driver
+lazy from clusterspec.probes.browser.login_engine.driver import Driver
 
 
 class AlreadyRefused(Exception):

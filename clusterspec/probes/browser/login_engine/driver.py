@@ -1,12 +1,12 @@
 """Observe and operate a browser window. This is the only part of a login that needs a browser or a clock."""
 
-from __future__ import annotations
-
 import time
 from collections.abc import Callable, Generator, Mapping
 from contextlib import ExitStack, contextmanager, suppress
 from functools import partial
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser import debounce, elements
@@ -18,12 +18,8 @@ from clusterspec.probes.browser.login_engine.traffic import Traffic
 from clusterspec.probes.browser.request_guard import RequestGuard
 from clusterspec.probes.browser.screens import Control, Screen, Window
 from clusterspec.probes.browser.session import host_and_port_of
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.login_engine.request import LoginRequest
-    from clusterspec.probes.outcomes import NetworkFailure
+lazy from clusterspec.probes.browser.login_engine.request import LoginRequest
+lazy from clusterspec.probes.outcomes import NetworkFailure
 
 _ACTION_MILLISECONDS = 15_000
 _PAGE_ATTRIBUTES = ("status", "failure", "was_redirected", "failed_script_request")

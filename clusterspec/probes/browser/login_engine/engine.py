@@ -8,13 +8,10 @@ the timers and the page timeout.
 All pages, requests and times come from a `Driver`, so a recording can take the place of the browser.
 """
 
-from __future__ import annotations
-
 from collections.abc import Callable
 from contextlib import ExitStack
 from functools import cache
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
 from clusterspec.probes import deadlines, refusals
@@ -31,10 +28,8 @@ from clusterspec.probes.browser.outcomes import Arrived, NeedsPerson, Refused, S
 from clusterspec.probes.browser.session import PAGE_TIMEOUT_SECONDS, host_and_port_of, strip_query
 from clusterspec.probes.oidc import offers
 from clusterspec.probes.outcomes import NetworkFailure
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.login_engine.driver import Driver
-    from clusterspec.probes.browser.screens import Screen
+lazy from clusterspec.probes.browser.login_engine.driver import Driver
+lazy from clusterspec.probes.browser.screens import Screen
 
 _MAX_ACTIONS = 16
 

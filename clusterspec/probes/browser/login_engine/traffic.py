@@ -1,20 +1,16 @@
 """Watch what a page sends during a login, and how the server responds."""
 
-from __future__ import annotations
-
 import re
 from contextlib import ExitStack, suppress
 from http import HTTPStatus
-from typing import TYPE_CHECKING, Any
+from typing import Any
+
+lazy from playwright.sync_api import Page, Request, Response, WebSocket
 
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.request_guard import carries_secret
 from clusterspec.probes.browser.session import strip_query
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page, Request, Response, WebSocket
-
-    from clusterspec.probes.browser.screens import Window
+lazy from clusterspec.probes.browser.screens import Window
 
 _PASSWORD_CHALLENGE = re.compile(r"(?:^|[,\n]\s*)(?:basic|digest)\b", re.IGNORECASE)
 _NAVIGATION_WAIT_MILLISECONDS = 1000

@@ -7,11 +7,9 @@ password was accepted. Without evidence, the login ends as `Stuck` with the cond
 These are pure functions of the observations and actions in `Progress`.
 """
 
-from __future__ import annotations
-
 import re
 from http import HTTPStatus
-from typing import TYPE_CHECKING, NamedTuple
+from typing import NamedTuple
 from urllib.parse import parse_qs, urlsplit
 
 from clusterspec.probes.browser import forms
@@ -31,10 +29,8 @@ from clusterspec.probes.browser.page_text import has_words
 from clusterspec.probes.browser.session import host_and_port_of, strip_query
 from clusterspec.probes.oidc.entrances import is_authorization_request
 from clusterspec.probes.web.csrf import is_csrf_message
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.login_engine.progress import Progress
-    from clusterspec.probes.browser.screens import Screen
+lazy from clusterspec.probes.browser.login_engine.progress import Progress
+lazy from clusterspec.probes.browser.screens import Screen
 
 _ERROR_WORDS = re.compile(
     r"\b(?:invalid|incorrect|wrong|fail(?:ed|ure)|error|unable to|could(?: not|n.t)|unauthori[sz]ed|denied|disabled"

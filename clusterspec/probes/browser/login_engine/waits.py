@@ -3,17 +3,12 @@
 With the default `base_wait`, `BRIEF` is 1 s, `NORMAL` 5 s and `LONG` 15 s.
 """
 
-from __future__ import annotations
-
 import re
 from http import HTTPStatus
-from typing import TYPE_CHECKING
 
 from clusterspec.probes.browser.login_engine import controls
-
-if TYPE_CHECKING:
-    from clusterspec.probes.browser.login_engine.observation import Observation
-    from clusterspec.probes.browser.screens import Screen
+lazy from clusterspec.probes.browser.login_engine.observation import Observation
+lazy from clusterspec.probes.browser.screens import Screen
 
 NOW, BRIEF, NORMAL, LONG, UNTIL_TIMEOUT = 0.0, 0.2, 1.0, 3.0, float("inf")
 BUSY_ALLOWANCE = 2.0

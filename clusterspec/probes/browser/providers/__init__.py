@@ -1,17 +1,12 @@
 """Login page drivers for each kind of identity provider in the inventory's ``[identity]`` section."""
 
-from __future__ import annotations
+from typing import Protocol
+lazy from collections.abc import Mapping
 
-from typing import TYPE_CHECKING, Protocol
+lazy from playwright.sync_api import Page
 
 from clusterspec.probes.browser.providers import authentik, keycloak
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
+lazy from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
 
 
 class Provider(Protocol):

@@ -1,16 +1,11 @@
 """The login paths and logout procedure of authentik. The login engine completes the stages of its flows."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
 
+lazy from playwright.sync_api import Page
+
 from clusterspec.probes.browser.providers.flow import complete_flow
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
+lazy from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
 
 # Select a control inside each stage, because the component itself may have no visible size.
 _LOGIN_FIELDS = "ak-stage-identification input[name=uidField], ak-stage-password input[name=password]"

@@ -1,13 +1,13 @@
 """Let the login engine complete a provider's pages, in a login that an application's adapter has begun."""
 
-from __future__ import annotations
-
 from collections.abc import Sequence
 from contextlib import ExitStack, suppress
 from http import HTTPStatus
 from types import SimpleNamespace
-from typing import TYPE_CHECKING, Any, cast
+from typing import Any, cast
 from urllib.parse import urlsplit
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.login_engine import verdicts
@@ -22,11 +22,7 @@ from clusterspec.probes.browser.login_engine.request import (
 from clusterspec.probes.browser.outcomes import Arrived, Refused, SignedIn, Stuck
 from clusterspec.probes.browser.screens import Screen, Window
 from clusterspec.probes.browser.session import strip_query
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.session import Visitor
+lazy from clusterspec.probes.browser.session import Visitor
 
 _READ_STATUS_SCRIPT = "() => performance.getEntriesByType('navigation')[0]?.responseStatus ?? 0"
 

@@ -1,16 +1,11 @@
 """The login paths and logout procedure of Keycloak. The login engine completes its login pages."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib.parse import urlencode
 
+lazy from playwright.sync_api import Page
+
 from clusterspec.probes.browser.providers.flow import complete_flow
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
-
-    from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
+lazy from clusterspec.probes.browser.outcomes import Refused, SignedIn, Stuck
 
 _PASSWORD = "#password"  # noqa: S105 - a CSS selector
 _LOGOUT_BUTTON = "#kc-logout"

@@ -3,10 +3,9 @@
 The API does not accept a browser's session, so the signed-in user is read from the page of the user's settings.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib.parse import quote, urlsplit
+lazy from collections.abc import Mapping
+lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.probes.oidc.pages import extract_text, parse_elements
@@ -31,14 +30,9 @@ from clusterspec.probes.oidc.relying_party import (
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.scripts import parse_script_options
-
-if TYPE_CHECKING:
-    from collections.abc import Mapping
-    from pathlib import Path
-
-    from clusterspec.probes.cluster.kubeapi import Api
-    from clusterspec.probes.products.application import AdminClient
-    from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.products.application import AdminClient
+lazy from clusterspec.probes.vantage import Vantage
 
 _SETTINGS_PATH, _LOGIN_PATH = "/user/settings", "/user/login"
 ERRORS: Mapping[str, str] = {

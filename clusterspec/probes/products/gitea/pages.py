@@ -3,10 +3,9 @@
 Source: templates/user/auth/external_auth_methods.tmpl, user/settings/profile.tmpl, base/alert.tmpl.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
 from urllib.parse import urlsplit
+
+lazy from playwright.sync_api import Page, Response
 
 from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
@@ -23,9 +22,6 @@ from clusterspec.probes.browser.site import (
     report_stuck,
     restore_cookies,
 )
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page, Response
 
 _ERROR_SELECTOR = ".flash-error, .flash-message.flash-error, .ui.negative.message"
 _USERNAME_INPUT = "input#username"

@@ -3,9 +3,7 @@
 Based on Grafana's documentation (Generic OAuth; User and Organization HTTP APIs). The lab does not run Grafana.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
+lazy from playwright.sync_api import Page
 
 from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
@@ -20,9 +18,6 @@ from clusterspec.probes.browser.site import (
     report_stuck,
     restore_cookies,
 )
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 _ERROR_SELECTOR = "[data-testid='data-testid Alert error'], [role=alert]"
 _ADMINISTRATOR = "Admin"

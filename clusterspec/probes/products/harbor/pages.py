@@ -4,11 +4,10 @@ Based on src/portal (sign-in.component.html, auth-user-activate.service.ts) and 
 The lab does not run Harbor.
 """
 
-from __future__ import annotations
-
 import time
-from typing import TYPE_CHECKING
 from urllib.parse import urljoin
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.probes import deadlines
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
@@ -27,9 +26,6 @@ from clusterspec.probes.browser.site import (
 )
 from clusterspec.probes.products.harbor.api import ONBOARDING_REQUIRED, is_onboarding_url
 from clusterspec.probes.web.bodies import parse_json
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 _BUTTON = "#log_oidc"
 _POLL_MILLISECONDS = 100

@@ -6,11 +6,10 @@ the client exchanges for an access token (Client-Server API, "SSO client login")
 as the client page, so everything shares one origin. The access token stays in that origin's local storage.
 """
 
-from __future__ import annotations
-
 import json
-from typing import TYPE_CHECKING
 from urllib.parse import parse_qs, urlencode, urlsplit
+
+lazy from playwright.sync_api import Page
 
 from clusterspec.core.jsonobjects import format_json_excerpt
 from clusterspec.probes.browser.elements import read_visible_text
@@ -26,9 +25,6 @@ from clusterspec.probes.browser.site import (
     report_stuck,
 )
 from clusterspec.probes.products.matrix.api import retry_after
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page
 
 _CLIENT_PAGE_PATH = "/_matrix/client/versions"
 _API = "/_matrix/client/v3"

@@ -4,11 +4,11 @@ The interface stores the token in the browser's local storage, as "vault-<method
 and never leaves the browser.
 """
 
-from __future__ import annotations
-
 import re
 from contextlib import suppress
-from typing import TYPE_CHECKING, cast
+from typing import cast
+
+lazy from playwright.sync_api import Page, Response
 
 from clusterspec.core.jsonobjects import JsonObject, get_mapping
 from clusterspec.probes.browser.elements import read_visible_text
@@ -24,9 +24,6 @@ from clusterspec.probes.browser.site import (
     report_stuck,
 )
 from clusterspec.probes.waiting import NeverHappened, Timeouts, eventually
-
-if TYPE_CHECKING:
-    from playwright.sync_api import Page, Response
 
 _SIGN_IN_LABEL = re.compile(r"sign in with", re.IGNORECASE)
 _METHOD_DROPDOWN = "select[name=auth-method], select[name=selectedAuthMethod]"

@@ -5,13 +5,11 @@ from collections.abc import Iterator
 from clusterspec.bootstrap.repository.analysis import applied_objects, delivered, paths
 from clusterspec.bootstrap.repository.decision import Decision, Undetermined, Violation
 from clusterspec.bootstrap.repository.repository import Repository
+lazy from clusterspec.bootstrap.repository.analysis.unresolved import ReferenceChecker
 
 
 def check(repo: Repository) -> Iterator[Violation | Undetermined]:
     """Report references to folders, objects, keys, ports and listeners that nothing defines or could create."""
-    # The cluster rules import the Kubernetes client, which takes almost a second.
-    from clusterspec.bootstrap.repository.analysis.unresolved import ReferenceChecker  # noqa: PLC0415
-
     yield from paths.find_wrong_paths(repo)
     yield from delivered.find_missing_content(repo)
     for applied in applied_objects.applied_by_cluster(repo):

@@ -1,16 +1,11 @@
 """Create the credentials for the Bazel remote cache."""
 
-from __future__ import annotations
-
 import base64
 import hashlib
-from typing import TYPE_CHECKING
 
 from clusterspec.lab.units import credentials, outputs
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _NAMESPACE = "bazel-remote"
 

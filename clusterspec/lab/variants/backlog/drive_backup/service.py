@@ -1,17 +1,11 @@
 """Run an rclone WebDAV server as a substitute for Google Drive, and wait for its first backup."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab.units import credentials, first_run, outputs
 from clusterspec.lab.variants.backlog.programs import path_on_machine
 from clusterspec.probes.web import http
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _HOST, _PORT, _FILES, _USER = "internet", 8090, "/srv/drive", "owner"
 _NAMESPACE = "drive-backup"

@@ -4,15 +4,9 @@
 with the lab's other programs.
 """
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab.variants.backlog import programs
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 RUNSC = "/opt/gvisor/runsc"
 SETTINGS = f"""\

@@ -1,9 +1,6 @@
 """A WireGuard server as a substitute for a VPN provider, and a BitTorrent tracker and peer."""
 
-from __future__ import annotations
-
 import base64
-from typing import TYPE_CHECKING
 
 from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey
 
@@ -12,9 +9,7 @@ from clusterspec.lab.variants.backlog import launchers
 from clusterspec.lab.variants.backlog.programs import artifact_folder, path_on_machine
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 _HOST, _PORT, _CLIENT_ADDRESS = "parent", 51820, "172.31.0.2/32"
 _KEY_FILE, _SCRIPT = "/etc/wireguard/server.key", "/etc/wireguard/server.sh"

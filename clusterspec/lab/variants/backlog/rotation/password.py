@@ -1,16 +1,10 @@
 """Store the initial password of the example database in Vault."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab.units import outputs
 from clusterspec.lab.variants.backlog.vault_secrets import values
 from clusterspec.target.gates import Gate
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 NAME, PATH = "ledger_password", "ledger/database"
 

@@ -1,15 +1,9 @@
 """Create Syncthing's API key, and install a second Syncthing on the VPS to act as the user's laptop."""
 
-from __future__ import annotations
-
-from typing import TYPE_CHECKING
-
 from clusterspec.lab.units import credentials, outputs
 from clusterspec.lab.variants.backlog import launchers
 from clusterspec.target.graph import Layer, Unit
-
-if TYPE_CHECKING:
-    from clusterspec.lab.lab import Lab
+lazy from clusterspec.lab.lab import Lab
 
 
 def make_key(lab: Lab) -> None:

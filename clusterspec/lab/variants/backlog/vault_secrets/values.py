@@ -7,20 +7,16 @@ from __future__ import annotations
 
 import base64
 import secrets
+from collections.abc import Callable, Mapping
 from dataclasses import replace
-from typing import TYPE_CHECKING
 
+from clusterspec.lab.lab import Lab
 from clusterspec.lab.units import credentials
 from clusterspec.lab.units.layer_02_services import vault_api, vault_configuration
 from clusterspec.lab.units.layer_02_services.vault_configuration import KV
 from clusterspec.target.gates import Gate
 
-if TYPE_CHECKING:
-    from collections.abc import Callable, Mapping
-
-    from clusterspec.lab.lab import Lab
-
-    Makers = Mapping[str, Callable[[], str]]
+type Makers = Mapping[str, Callable[[], str]]
 
 
 def generate_password() -> str:
