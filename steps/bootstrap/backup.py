@@ -49,7 +49,7 @@ def user_has_pushed(
 
 
 def _push_commit(attempt: LoginAttempt, new_repository: NewRepository) -> Pushed:
-    outcome = attempt.returns()
+    outcome = attempt.follow_redirect()
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         assert isinstance(outcome, SignedIn), f"the login to Gitea failed: {outcome}"
     repository = new_repository(attempt.visitor, attempt.party.host)

@@ -128,7 +128,9 @@ def user_signs_in(
 ) -> LoginSession:
     attempt = sign_in(relying_party("Gitea"), identity_data.backed_up()[0])
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        assert (outcome := record("the login to Gitea", attempt.returns())) == SignedIn(pushed.username), (
+        assert (outcome := record("the login to Gitea", attempt.follow_redirect())) == SignedIn(
+            pushed.username
+        ), (
             f"the login to Gitea ended with: {format_value(outcome)}; expected: "
             f"{format_value(SignedIn(pushed.username))}"
         )

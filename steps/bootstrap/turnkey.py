@@ -153,7 +153,7 @@ def new_user_signs_in(
     name: str,
 ) -> None:
     party, person = _wait_for_login_page(relying_party(name), eventually), people.make()
-    outcome = record(f"the login to {name}", sign_in(party, person).returns(), party.internet)
+    outcome = record(f"the login to {name}", sign_in(party, person).follow_redirect(), party.internet)
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         assert outcome == SignedIn(party.username_of(person)), (
             f"the new user's login to {name} failed: {outcome}"

@@ -97,7 +97,7 @@ def only_first_exchange_succeeds(exchanges: Exchanges) -> None:
     target_fixture="exchanges",
 )
 def exchanged_late(
-    as_client: GetOidcClient, name: str, person: SsoUser, expire: AwaitCodeExpiry, record: Recorder
+    as_client: GetOidcClient, name: str, person: SsoUser, await_code_expiry: AwaitCodeExpiry, record: Recorder
 ) -> Exchanges:
     client = as_client(name)
     grant = client.code(person)
@@ -108,9 +108,9 @@ def exchanged_late(
 
 
 def _exchange_after_expiry(
-    client: OidcClient, grant: AuthorizationGrant, expire: AwaitCodeExpiry
+    client: OidcClient, grant: AuthorizationGrant, await_code_expiry: AwaitCodeExpiry
 ) -> TokenExchangeResult:
-    expire(grant.at)
+    await_code_expiry(grant.at)
     return client.exchange(grant.callback)
 
 

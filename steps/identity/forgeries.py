@@ -73,7 +73,7 @@ def _get_host(uri: str) -> str:
 
 
 def _complete_login(attempt: LoginAttempt, record: Recorder) -> SignedIn | Refusal | NetworkFailure:
-    return record(f"the answer of {attempt.party.name}", attempt.returns(), attempt.party.internet)
+    return record(f"the answer of {attempt.party.name}", attempt.follow_redirect(), attempt.party.internet)
 
 
 @when(
@@ -159,18 +159,22 @@ def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
 def returns_with_altered_state(
     sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
 ) -> LoginAttempt:
-    return sign_in(relying_party(name), person).forged(state="not-what-was-sent")
+    return sign_in(relying_party(name), person).follow_changed_redirect(state="not-what-was-sent")
 
 
 @when(
     parsers.parse("the user signs in to {name:w}, and returns with an expired code"), target_fixture="attempt"
 )
 def returns_with_expired_code(
-    sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser, expire: AwaitCodeExpiry
+    sign_in: SignIn,
+    relying_party: GetSsoApplication,
+    name: str,
+    person: SsoUser,
+    await_code_expiry: AwaitCodeExpiry,
 ) -> LoginAttempt:
     attempt = sign_in(relying_party(name), person)
-    expire(attempt.at)
-    return attempt.forged()
+    await_code_expiry(attempt.answered_at)
+    return attempt.follow_changed_redirect()
 
 
 @when(
@@ -182,7 +186,7 @@ def returns_with_foreign_code(
 ) -> LoginAttempt:
     attempt = sign_in(relying_party(name), person)
     other_attempt = sign_in(relying_party.another(name), person)
-    return attempt.forged(code=other_attempt.callback.code)
+    return attempt.follow_changed_redirect(code=other_attempt.callback.code)
 
 
 @then(parsers.parse("{name:w} rejects the login because of {what}"))
@@ -204,7 +208,7 @@ def foreign_audience(inventory: Inventory, unsupported: StopAsUnsupported) -> st
 def returns_with_foreign_audience(
     sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser, scope: str
 ) -> LoginAttempt:
-    return sign_in(relying_party(name), person, besides=scope).forged()
+    return sign_in(relying_party(name), person, extra_scope=scope).follow_changed_redirect()
 
 
 @then(parsers.parse("without that scope {name:w} signs the user in"))

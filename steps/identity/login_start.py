@@ -64,7 +64,7 @@ def client_starts_login(relying_party: GetSsoApplication, name: str, record: Rec
 
 @then("it is redirected to the issuer's public host over HTTPS")
 def redirected_to_issuer(begun: StartedLogin, inventory: Inventory) -> None:
-    issuer = inventory.identity.issuer_of(begun.party.planned.client_id)
+    issuer = inventory.identity.issuer_of(begun.party.settings.client_id)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
         assert (actual := (begun.start.host, begun.start.location.partition(":")[0])) == (
             host_of(issuer),
@@ -87,10 +87,12 @@ def _is_internal(host: str) -> bool:
 
 @then("the request has the client ID, redirect URI and scopes of the inventory, and asks for a code")
 def request_is_as_planned(begun: StartedLogin) -> None:
-    planned, start = begun.party.planned, begun.start
+    settings, start = begun.party.settings, begun.start
     sent = (start.client_id, start.redirect_uri, set(start.scopes), start.response_type)
     with blaming(AUTHORIZATION_REQUEST_DIFFERS, begun.party.ref):
-        assert sent == (expected := (planned.client_id, planned.redirect_uri, set(planned.scopes), "code")), (
+        assert sent == (
+            expected := (settings.client_id, settings.redirect_uri, set(settings.scopes), "code")
+        ), (
             f"the login's client ID, redirect URI, scopes and response type are {format_value(sent)}; "
             f"the inventory expects {format_value(expected)}"
         )

@@ -58,7 +58,7 @@ def login_flows(relying_party: GetSsoApplication, record: Recorder) -> OfferedPr
 
 @then("the login flows include single sign-on with the identity provider")
 def provider_is_offered(offered: OfferedProviders, relying_party: GetSsoApplication) -> None:
-    provider = relying_party(MATRIX).planned.login_start.rpartition("/")[2]
+    provider = relying_party(MATRIX).settings.login_start.rpartition("/")[2]
     with blaming(LOGIN_NOT_STARTED, relying_party(MATRIX).ref):
         assert isinstance(offered, tuple), f"the Matrix server did not return its login flows: {offered}"
         assert provider in offered, (

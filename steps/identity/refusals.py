@@ -23,7 +23,7 @@ REASONS = {
 def wrong_password(
     sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
 ) -> LoginAttempt:
-    return sign_in(relying_party(name), person, wrongly=True)
+    return sign_in(relying_party(name), person, wrong_password=True)
 
 
 @when(parsers.parse("the user signs in to {name:w} with the right password"), target_fixture="attempt")
@@ -37,9 +37,11 @@ def right_password(
 def provider_rejects(attempt: LoginAttempt, inventory: Inventory, reason: str) -> None:
     expected_reason = codes.REPORTED_AS.get((inventory.identity.kind, REASONS[reason]), REASONS[reason])
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.client_ref):
-        assert isinstance(attempt.ended, Denied), f"the provider does not reject the login: {attempt.ended}"
-        assert attempt.ended.why == expected_reason, (
-            f"the identity provider rejected the login for an unexpected reason: {attempt.ended}"
+        assert isinstance(attempt.provider_answer, Denied), (
+            f"the provider does not reject the login: {attempt.provider_answer}"
+        )
+        assert attempt.provider_answer.why == expected_reason, (
+            f"the identity provider rejected the login for an unexpected reason: {attempt.provider_answer}"
         )
 
 

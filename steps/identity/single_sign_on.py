@@ -82,7 +82,7 @@ class BrowserLogins:
     def sign_out(self, session: Session) -> SignedOut | Stuck | NetworkFailure:
         """Sign out of the application and of the identity provider in the same window, then start a login again."""
         party = session.member.party
-        pages, client = party.application.pages, party.planned.client_id
+        pages, client = party.application.pages, party.settings.client_id
         issuer = self._identity.issuer_of(client)
         outcome = login.sign_out(session.visitor, pages, self._provider, _build_site(party), issuer, client)
         return self._record(
@@ -91,7 +91,7 @@ class BrowserLogins:
 
 
 def _build_site(party: SsoApplication) -> Site:
-    return Site(party.planned.login_start, party.planned.role or "")
+    return Site(party.settings.login_start, party.settings.role or "")
 
 
 @pytest.fixture

@@ -39,7 +39,9 @@ def user_with_repository(
 ) -> Repository:
     attempt = sign_in(relying_party("Gitea"), people.make())
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        assert isinstance(outcome := attempt.returns(), SignedIn), f"the login to Gitea failed: {outcome}"
+        assert isinstance(outcome := attempt.follow_redirect(), SignedIn), (
+            f"the login to Gitea failed: {outcome}"
+        )
     return new_repository(attempt.visitor, attempt.party.host)
 
 

@@ -47,7 +47,7 @@ def _sign_in_new_user(party: SsoApplication, people: SsoUsers, sign_in: SignIn) 
     """Create a temporary user, complete an SSO login, and return the signed-in HTTP client."""
     attempt = sign_in(party, people.make())
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
-        assert isinstance(outcome := attempt.returns(), SignedIn), (
+        assert isinstance(outcome := attempt.follow_redirect(), SignedIn), (
             f"the login to {party.name} failed: {outcome}"
         )
     return attempt.visitor

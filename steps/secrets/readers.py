@@ -46,7 +46,7 @@ def administrator_reads(
     relying_party: GetSsoApplication, people: SsoUsers, sign_in: SignIn, secret_path: str, record: Recorder
 ) -> None:
     party = relying_party(VAULT)
-    session = _open_session(party, people.make(str(party.planned.admin_group)), sign_in)
+    session = _open_session(party, people.make(str(party.settings.admin_group)), sign_in)
     with blaming(ADMINISTRATOR_CANNOT_READ, subjects.host_ref(party.host)):
         assert (values := _read_values(session, secret_path, record)) == VALUES, (
             f"the administrator read {format_value(values)} from the test secret; expected {format_value(VALUES)}"

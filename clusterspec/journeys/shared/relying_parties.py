@@ -51,13 +51,13 @@ class SsoApplication:
     """An application that uses SSO.
 
     Attributes:
-        planned: The application's OIDC settings in the inventory.
+        settings: The application's OIDC settings in the inventory.
         application: The adapter for the product's login flow and API.
         access: A function that returns the admin credentials for the API, or None if the adapter uses none.
 
     """
 
-    planned: RelyingParty
+    settings: RelyingParty
     application: Application
     internet: Vantage
     roots: Path | None
@@ -72,7 +72,7 @@ class SsoApplication:
     @property
     def host(self) -> str:
         """The application's public hostname."""
-        return host_of(self.planned.redirect_uri)
+        return host_of(self.settings.redirect_uri)
 
     @property
     def ref(self) -> Ref:
@@ -82,11 +82,11 @@ class SsoApplication:
     @property
     def client_ref(self) -> Ref:
         """The application's OIDC client at the identity provider."""
-        return Ref("Client", "", self.planned.client_id)
+        return Ref("Client", "", self.settings.client_id)
 
     def name_of(self, person: SsoUser) -> str:
         """Return the value of the OIDC claim that the application uses as the username."""
-        return person.email if self.planned.username_claim == "email" else person.username
+        return person.email if self.settings.username_claim == "email" else person.username
 
     def username_of(self, person: SsoUser) -> str:
         """Return the user's name as the application writes it: "anna", or "@anna:example.org"."""
@@ -113,7 +113,7 @@ class SsoApplication:
 
     def begin(self, visitor: LoginSession) -> Start | Page | NetworkFailure:
         """Start a login."""
-        return self.application.api.begin(visitor, self.planned)
+        return self.application.api.begin(visitor, self.settings)
 
     def finish(self, visitor: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
         """Complete a login by requesting the callback URL to which the identity provider redirected."""
@@ -127,41 +127,43 @@ class LoginAttempt:
     Attributes:
         party: The application that the user is signing in to.
         visitor: The HTTP client that holds the attempt's cookies.
-        ended: The result at the identity provider: a redirect to the application, a denial or a network failure.
-        at: The time of that result, in seconds on the `SYSTEM_CLOCK` clock.
+        provider_answer: The result at the identity provider: a redirect to the application, a denial or a network failure.
+        answered_at: The time of that result, in seconds on the `SYSTEM_CLOCK` clock.
         outcome: The application's response to the redirect, or None if there is none yet.
-        again: A function that repeats the login from the start.
+        repeat: A function that repeats the login from the start.
 
     """
 
     party: SsoApplication
     visitor: LoginSession
-    ended: Callback | Denied | NetworkFailure
-    at: float
+    provider_answer: Callback | Denied | NetworkFailure
+    answered_at: float
     outcome: SignedIn | Refusal | NetworkFailure | None = None
-    again: Callable[[], LoginAttempt] | None = field(default=None, compare=False, repr=False)
+    repeat: Callable[[], LoginAttempt] | None = field(default=None, compare=False, repr=False)
 
     @property
     def callback(self) -> Callback:
         """The redirect to the relying party, with a code."""
         with blaming(CODE_NOT_ISSUED, self.party.client_ref):
-            assert isinstance(self.ended, Callback), (
-                f"the identity provider does not redirect back to the application: {self.ended}"
+            assert isinstance(self.provider_answer, Callback), (
+                f"the identity provider does not redirect back to the application: {self.provider_answer}"
             )
-            assert self.ended.code, f"the identity provider issued no authorization code: {self.ended}"
-        return self.ended
+            assert self.provider_answer.code, (
+                f"the identity provider issued no authorization code: {self.provider_answer}"
+            )
+        return self.provider_answer
 
-    def returns(self) -> SignedIn | Refusal | NetworkFailure:
+    def follow_redirect(self) -> SignedIn | Refusal | NetworkFailure:
         """Follow the redirect back to the relying party, and sign in again if that is rate-limited."""
 
         def finish(attempt: LoginAttempt) -> SignedIn | Refusal | NetworkFailure:
             return attempt.party.finish(attempt.visitor, attempt.callback.url)
 
         return retry_rate_limited(
-            finish(self), lambda: finish(self.again() if self.again else self), self.party.eventually
+            finish(self), lambda: finish(self.repeat() if self.repeat else self), self.party.eventually
         )
 
-    def forged(self, **changed: str) -> LoginAttempt:
+    def follow_changed_redirect(self, **changed: str) -> LoginAttempt:
         """Follow the redirect to the relying party with changed parameters."""
         return replace(self, outcome=self.party.finish(self.visitor, self.callback.with_query(**changed)))
 
@@ -185,20 +187,20 @@ class GetSsoApplication:
         """Return a relying party. If the inventory does not list it, the scenario is unsupported."""
         if reason := get_unsupported_reason(name, self._inventory):
             self._unsupported(reason)
-        planned, application = self._inventory.relying_parties[name.lower()], APPLICATIONS[name.lower()]
+        settings, application = self._inventory.relying_parties[name.lower()], APPLICATIONS[name.lower()]
         roots, eventually = self._acme.chosen.roots, self._eventually
-        access = partial(self._get_admin_access, planned, application)
-        return SsoApplication(planned, application, self._internet, roots, access, eventually)
+        access = partial(self._get_admin_access, settings, application)
+        return SsoApplication(settings, application, self._internet, roots, access, eventually)
 
     def another(self, name: str) -> SsoApplication:
         """Return any relying party other than this one."""
         others = [slug for slug in self._inventory.relying_parties if slug != name.lower()]
         return self(others[0]) if others else self._unsupported("the inventory has only one relying party")
 
-    def _get_admin_access(self, planned: RelyingParty, application: Application) -> Access | None:
+    def _get_admin_access(self, settings: RelyingParty, application: Application) -> Access | None:
         if not application.credential:
             return None
-        username = planned.administrator or application.administrator
+        username = settings.administrator or application.administrator
         return Access(username, SecretFile(self._credential(application.credential)))
 
 
@@ -222,22 +224,22 @@ class SignIn:
         self._identity, self._record = identity, record
 
     def __call__(
-        self, party: SsoApplication, person: SsoUser, *, wrongly: bool = False, besides: str = ""
+        self, party: SsoApplication, person: SsoUser, *, wrong_password: bool = False, extra_scope: str = ""
     ) -> LoginAttempt:
-        """Sign a user in. `wrongly` uses a wrong password, and `besides` adds a scope to the request."""
+        """Sign a user in. `extra_scope` is requested in addition to the scopes of the application."""
         visitor = party.visitor()
         start = self._record(f"the start of a login to {party.name}", party.begin(visitor), party.internet)
         with blaming(LOGIN_NOT_STARTED, party.ref):
             assert isinstance(start, Start), (
                 f"a login to {party.name} does not redirect to the provider: {start}"
             )
-        password = WrongSecret() if wrongly else person.password
-        scopes = " ".join((*start.scopes, besides))
-        url = codes.replace_query_params(start.location, scope=scopes) if besides else start.location
+        password = WrongSecret() if wrong_password else person.password
+        scopes = " ".join((*start.scopes, extra_scope))
+        url = codes.replace_query_params(start.location, scope=scopes) if extra_scope else start.location
         outcome = codes.sign_in(visitor, self._identity.kind, url, person.username, password)
         self._record("the provider's answer", outcome, party.internet)
-        again = partial(self, party, person, wrongly=wrongly, besides=besides)
-        return LoginAttempt(party, visitor, outcome, SYSTEM_CLOCK.now(), again=again)
+        repeat = partial(self, party, person, wrong_password=wrong_password, extra_scope=extra_scope)
+        return LoginAttempt(party, visitor, outcome, SYSTEM_CLOCK.now(), repeat=repeat)
 
 
 @pytest.fixture
@@ -250,7 +252,7 @@ AwaitCodeExpiry = Callable[[float], None]
 
 
 @pytest.fixture
-def expire(inventory: Inventory, eventually: Wait) -> AwaitCodeExpiry:
+def await_code_expiry(inventory: Inventory, eventually: Wait) -> AwaitCodeExpiry:
     """Return a function that waits until an authorization code has expired, given the time when it was issued."""
     lifetime = inventory.identity.code_lifetime
 

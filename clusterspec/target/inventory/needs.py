@@ -48,7 +48,7 @@ from typing import Any, get_args
 
 from clusterspec.core.jsonobjects import mapping_or_empty
 from clusterspec.probes.products.catalogue import APPLICATIONS
-from clusterspec.probes.products.support import get_unsupported_reason as application_lacks
+from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.target.inventory.errors import MISSING_KEY_PREFIX, LeftOut
 from clusterspec.target.inventory.grammar import (
     get_table_keys,
@@ -93,7 +93,7 @@ _IMPLIED_NEEDS: Mapping[str, tuple[str, ...]] = {
 _BROWSER = "browser"
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
-InventoryPredicate = Callable[[ParsedInventory], object]
+Requirement = Callable[[ParsedInventory], None]
 """A function that raises ``LeftOut`` or ``_UnmetNeed`` if the inventory does not meet a need."""
 
 
@@ -119,7 +119,7 @@ def parse_needs(tags: Iterable[str], row: Mapping[str, str] | None = None) -> tu
     templates = (tag.removeprefix(TAG_PREFIX) for tag in expanded_tags if tag.startswith(TAG_PREFIX))
     needs = {_COLUMN.sub(lambda column: values.get(column[1], column[0]).lower(), need) for need in templates}
     for need in sorted(needs):
-        _build_predicate(need)
+        _build_requirement(need)
     return tuple(sorted(needs, key=_get_sort_key))
 
 
@@ -174,7 +174,7 @@ def _get_sort_key(need: str) -> tuple[int, int, str]:
 
 
 @cache
-def _build_predicate(need: str) -> InventoryPredicate:
+def _build_requirement(need: str) -> Requirement:
     name, equals, value = need.partition("=")
     if name in PREREQUISITES_WITH_VALUE:
         kind = PREREQUISITES_WITH_VALUE[name]
@@ -182,7 +182,7 @@ def _build_predicate(need: str) -> InventoryPredicate:
             raise UnknownNeed(
                 f"the tag @{TAG_PREFIX}{need} is not known; {name}= is followed by {kind.allowed}"
             )
-        return partial(kind.test, value)
+        return partial(kind.require, value)
     if not equals and name in NAMED_PREREQUISITES:
         return NAMED_PREREQUISITES[name]
     key_path = tuple(need.split("."))
@@ -253,7 +253,7 @@ def _format_key(key_path: tuple[str, ...], type_hint: Any) -> str:
 
 def _require_all(inventory: ParsedInventory, *needs: str) -> None:
     for need in needs:
-        _build_predicate(need)(inventory)
+        _build_requirement(need)(inventory)
 
 
 def _require_backups(inventory: ParsedInventory) -> None:
@@ -313,30 +313,41 @@ def _require_worker_per_replica(inventory: ParsedInventory) -> None:
     _require_all(inventory, "ingress", f"workers={inventory.ingress.replicas if inventory.ingress else 1}")
 
 
-NAMED_PREREQUISITES: Mapping[str, InventoryPredicate] = {
+def _require_internet(inventory: ParsedInventory) -> None:
+    """Require a machine on the internet to send requests from, or else the address of the VPS."""
+    if "internet" not in inventory.vantages:
+        inventory.address_of("vps")  # Raises LeftOut if it is not set.
+
+
+def _require_property(name: str, inventory: ParsedInventory) -> None:
+    """Read a property of the inventory, which raises LeftOut with the missing key if it has no value."""
+    getattr(inventory, name)
+
+
+NAMED_PREREQUISITES: Mapping[str, Requirement] = {
     "backups": _require_backups,
     CONVENTIONS: _require_conventions,
     "etcd": _require_etcd,
     "git-login": _require_git_login,
-    "internet": lambda inventory: inventory.vantages.get("internet") or inventory.address_of("vps"),
-    "ingress-pool": lambda inventory: inventory.ingress_pool,
-    "logins": lambda inventory: inventory.logins,
+    "internet": _require_internet,
+    "ingress-pool": partial(_require_property, "ingress_pool"),
+    "logins": partial(_require_property, "logins"),
     "redundancy": _require_redundancy,
     "route-switch": _require_route_switch,
-    "shared-pool": lambda inventory: inventory.auto_assigned,
+    "shared-pool": partial(_require_property, "auto_assigned"),
     "talos-nodes": _require_talos_nodes,
     "test-account": _require_test_account,
-    "uploads": lambda inventory: inventory.uploads,
+    "uploads": partial(_require_property, "uploads"),
     "worker-per-ingress-replica": _require_worker_per_replica,
 }
-"""The test for each special need that takes no value, by the name of the need."""
+"""The requirement of each special need that takes no value, by the name of the need."""
 
 
 @dataclass(frozen=True, slots=True)
 class WithValue:
     """A need such as ``workers=2``. `values` lists the allowed values; None means a node count."""
 
-    test: Callable[[str, ParsedInventory], object]
+    require: Callable[[str, ParsedInventory], None]
     values: Collection[str] | None = None
 
     @property
@@ -351,10 +362,26 @@ class WithValue:
         return value in self.values
 
 
+def _require_workers(minimum: str, inventory: ParsedInventory) -> None:
+    inventory.workers.require_at_least(int(minimum))
+
+
+def _require_control_planes(minimum: str, inventory: ParsedInventory) -> None:
+    inventory.controlplanes.require_at_least(int(minimum))
+
+
+def _require_pod_nodes(minimum: str, inventory: ParsedInventory) -> None:
+    inventory.pod_nodes.require_at_least(int(minimum))
+
+
+def _require_etcd_members(number: str, inventory: ParsedInventory) -> None:
+    inventory.controlplanes.require_exactly(int(number))
+
+
 def _require_application(
     name: str, inventory: ParsedInventory, *, client: bool = False, admin_group: bool = False
 ) -> None:
-    if reason := application_lacks(name, inventory, client=client, admin_group=admin_group):
+    if reason := get_unsupported_reason(name, inventory, client=client, admin_group=admin_group):
         raise _UnmetNeed(reason)
 
 
@@ -410,13 +437,13 @@ PREREQUISITES_WITH_VALUE: Mapping[str, WithValue] = {
     "application": WithValue(_require_application, APPLICATIONS),
     "client-secret": WithValue(partial(_require_application, client=True), APPLICATIONS),
     "accounts": WithValue(_require_accounts, APPLICATIONS),
-    "workers": WithValue(lambda minimum, inventory: inventory.workers[int(minimum) - 1]),
-    "control-planes": WithValue(lambda minimum, inventory: inventory.controlplanes[int(minimum) - 1]),
-    "etcd-members": WithValue(lambda number, inventory: inventory.controlplanes.exactly(int(number))),
+    "workers": WithValue(_require_workers),
+    "control-planes": WithValue(_require_control_planes),
+    "etcd-members": WithValue(_require_etcd_members),
     "product": WithValue(_require_product, _PRODUCTS),
     "udp": WithValue(_require_udp, tuple(_VANTAGE_LABELS)),
     "without": WithValue(_require_absent, ("traces",)),
-    "pod-nodes": WithValue(lambda minimum, inventory: inventory.pod_nodes[int(minimum) - 1]),
+    "pod-nodes": WithValue(_require_pod_nodes),
     "reach": WithValue(_require_reachable, ENDPOINT_DESCRIPTIONS),
     PROGRAM: WithValue(
         _require_program,

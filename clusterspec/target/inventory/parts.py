@@ -54,7 +54,12 @@ class Nodes(tuple[Node, ...]):
         """Return the "first", "second", … or "last" node. Raises LeftOut, or ValueError for other words."""
         return self[-1 if nth == "last" else parse_ordinal(nth)]
 
-    def exactly(self, number: int) -> None:
+    def require_at_least(self, number: int) -> None:
+        """Raise LeftOut unless there are `number` nodes or more."""
+        if len(self) < number:
+            raise LeftOut(f"{ordinal(number - 1)} {self.kind}")
+
+    def require_exactly(self, number: int) -> None:
         """Raise LeftOut unless there are exactly `number` nodes."""
         if len(self) != number:
             raise LeftOut(f"set of exactly {number} {self.kind}s")

@@ -1,4 +1,8 @@
-"""Determine what a bootstrap of the repository deploys, and from which root."""
+"""Determine what a bootstrap of the repository deploys, and from which root.
+
+A *root* is what the owner applies by hand, and from which the controller deploys the rest: Flux' first Kustomization,
+or the Applications of Argo CD that no other Application creates.
+"""
 
 import posixpath
 import re
@@ -24,7 +28,8 @@ from clusterspec.core.text import join_with_and
 from clusterspec.target.inventory.problem import UserError
 
 LEFT_OUT_ANNOTATION = "clusterspec/left-out"
-_HOST_KEYS = frozenset({"host", "hosts", "hostname", "hostnames"})
+_OWN_SERVER = "https://kubernetes.default.svc"
+_HOST_KEYS = frozenset({"host", "hosts", "hostname", "hostnames", "match"})
 _ENVIRONMENT = re.compile(r"(?i)prod|stag|\bdev|\btest|\b(clusters|envs?|environments|overlays)/")
 _ROUTING = re.compile(r"(?i)ingress|route|gateway|virtualservice")
 _HOST = re.compile(r"(?:^|[.`])((?:[a-z0-9][a-z0-9-]*\.)+[a-z][a-z0-9-]*)(?:$|`)")
@@ -78,23 +83,24 @@ class Deployment:
         """Yield the deployed inputs that do not render, although they did in an earlier revision."""
         known = {(unread.renderer, unread.place.file) for unread in earlier.repository.unread}
         for unread in self.repository.unread:
-            is_applied = unread.kind == "rendered" and (unread.renderer or not self.cluster)
-            # A chart may fail only because its dependencies are not downloaded here.
-            is_chart = file_name_of(unread.place.file) == CHART_FILE
-            is_invalid = unread.broken if is_chart else unread.cause and not unread.elsewhere
-            if is_applied and is_invalid and (unread.renderer, unread.place.file) not in known:
+            is_new = (unread.renderer, unread.place.file) not in known
+            if is_new and self._deploys(unread) and _is_fault_of_the_files(unread):
                 yield unread
+
+    def _deploys(self, unread: UnreadFile) -> bool:
+        """Whether a failed render is part of this deployment. With Flux, a Kustomization must need it."""
+        return unread.kind == "rendered" and (self.cluster is None or bool(unread.renderer))
 
     def resolve_cluster(self, body: Any) -> Any:
         """Return a manifest in which a name for Argo CD's own cluster is replaced by its URL."""
-        names, server = find_own_cluster_names(self.repository), {"server": "https://kubernetes.default.svc"}
-        if str(get(body, "spec", "destination", "name")) in names:
-            return {**body, "spec": {**body["spec"], "destination": server}}
-        if (data := get(body, "data")) and any(
-            secret and secret.get("data") == data for secret in names.values()
-        ):
-            return {**body, "stringData": server}
-        return body
+        secrets_by_name = find_own_cluster_names(self.repository)
+        if str(get(body, "spec", "destination", "name")) in secrets_by_name:
+            return {**body, "spec": {**body["spec"], "destination": {"server": _OWN_SERVER}}}
+        data = get(body, "data")
+        registers_own_cluster = any(
+            secret and secret.get("data") == data for secret in secrets_by_name.values()
+        )
+        return {**body, "stringData": {"server": _OWN_SERVER}} if data and registers_own_cluster else body
 
     def list_hosts(self) -> set[str]:
         """Return the hostnames that routes publish. A wildcard or a template stands for its parent domain."""
@@ -108,6 +114,13 @@ class Deployment:
         return {host for host in hosts if not host.endswith((".svc", ".cluster.local"))}
 
 
+def _is_fault_of_the_files(unread: UnreadFile) -> bool:
+    """Whether a render would also fail in a cluster, and not only for lack of a download on this machine."""
+    if file_name_of(unread.place.file) == CHART_FILE:
+        return unread.broken
+    return bool(unread.cause) and not unread.elsewhere
+
+
 def name_release(release: HelmRelease) -> str:
     """Return a release's name in the settings. A chart without a manifest needs its folder to be unique."""
     obj = release.object
@@ -119,9 +132,11 @@ def name_release(release: HelmRelease) -> str:
 
 
 def _is_host_field(path: tuple[str | int, ...]) -> bool:
-    keys = [step for step in path if isinstance(step, str)]
-    is_published = _ROUTING.search(" ".join(keys[:-1])) and not {"destination", "filters"} & {*keys}
-    return bool(is_published) and (keys[-1] in _HOST_KEYS or keys[-1] == "match")
+    """Whether a field holds a hostname that a route publishes. `path` begins with the object's kind."""
+    *parents, field = (step for step in path if isinstance(step, str))
+    is_in_route = _ROUTING.search(" ".join(parents)) is not None
+    names_a_backend = "destination" in parents or "filters" in parents
+    return is_in_route and not names_a_backend and field in _HOST_KEYS
 
 
 def read_deployment(copy: Copy, root: str | None) -> Deployment:
@@ -135,10 +150,7 @@ def read_deployment(copy: Copy, root: str | None) -> Deployment:
         for cluster in sorted(repository.clusters, key=lambda cluster: -len(cluster.objects))
     }
     if selected_root is None and len(clusters) > 1:
-        # A repository that has moved to Flux Operator often still has its former root.
-        values = (entry for document in repository.documents for entry in walk_values(document.body))
-        synced = {join_path("", str(value)) for path, value in values if path[-2:] == ("sync", "path")}
-        raise SeveralRoots([path or "." for path in sorted(clusters, key=lambda path: path not in synced)])
+        raise SeveralRoots(_rank_flux_roots(repository, clusters))
     cluster = next(iter(clusters.values()), None) if selected_root is None else clusters.get(selected_root)
     if cluster:
         if resource_sets.convert(copy, cluster.objects):
@@ -151,6 +163,13 @@ def read_deployment(copy: Copy, root: str | None) -> Deployment:
     folder, applications = _find_root_applications(repository, selected_root, clusters)
     objects, releases = _drop_left_out(repository.objects, repository.releases)
     return Deployment(repository, "Argo CD", folder or ".", None, applications, objects, releases)
+
+
+def _rank_flux_roots(repository: Repository, roots: Iterable[str]) -> list[str]:
+    """Put the roots that Flux Operator syncs first: a repository that has moved to it often keeps its former root."""
+    values = (entry for document in repository.documents for entry in walk_values(document.body))
+    synced = {join_path("", str(value)) for path, value in values if path[-2:] == ("sync", "path")}
+    return [root or "." for root in sorted(roots, key=lambda root: root not in synced)]
 
 
 def _build_flux_deployment(repository: Repository, cluster: Cluster) -> Deployment:
@@ -180,16 +199,14 @@ def _find_root_applications(
     applications = {
         _make_object_key(obj): obj
         for obj in (*repository.objects, *repository.charted)
-        if argo.is_application(obj)
-        and not _is_left_out(obj)
-        and (selected_root is None or obj.file == selected_root or is_within(obj.file, selected_root))
+        if argo.is_application(obj) and not _is_left_out(obj) and _is_selected(obj, selected_root)
     }
     descendants = _map_descendants(repository)
     roots_by_folder = defaultdict[str, list[RenderedObject]](list)
     for key, obj in applications.items():
-        parents = (other for other in applications if key in descendants[other])
+        creators = {other for other in applications if key in descendants[other]}
         # A root often manages itself, directly or through one of its children.
-        if all(parent in descendants[key] for parent in parents):
+        if creators <= descendants[key]:
             roots_by_folder[folder_of(obj.file) if selected_root is None else selected_root].append(obj)
     if not roots_by_folder:
         where = "the repository" if selected_root is None else f"throwaway.root ({selected_root})"
@@ -210,6 +227,11 @@ def _find_root_applications(
         raise SeveralRoots([folder or "." for folder in dict.fromkeys([*common_folder, *folders])])
     ((folder, roots),) = roots_by_folder.items()
     return folder, tuple(roots)
+
+
+def _is_selected(obj: RenderedObject, root: str | None) -> bool:
+    """Whether an object is in the file or folder of `throwaway.root`. Without that setting, every object is."""
+    return root is None or obj.file == root or is_within(obj.file, root)
 
 
 def _make_object_key(obj: RenderedObject) -> str:

@@ -11,6 +11,8 @@ from clusterspec.bootstrap.repository.simulation import simulation
 from clusterspec.bootstrap.repository.simulation.deadlocks import Deadlock
 from clusterspec.bootstrap.repository.values import FileLocation, UnreadFile
 
+_GITOPS_API = re.compile(r"fluxcd\.io/v|argoproj\.io/v")
+
 
 def _check(repo: Repository) -> Iterator[Violation]:
     """Report each deadlock. Possible deadlocks, and orders that depend on retries, are notes."""
@@ -59,20 +61,29 @@ def _report_retry(retry: simulation.Retry) -> Violation:
     )
 
 
-def _is_unapplied(repo: Repository, unread: UnreadFile) -> bool:
-    """Whether no controller reads an input. Kustomize reports a broken file that it needs as a failed render."""
-    file = unread.place.file
-    if unread.renderer or not (repo.clusters or repo.synced):
+def _cannot_hide_a_deadlock(repo: Repository, unread: UnreadFile) -> bool:
+    """Whether a file that could not be read is certain to play no part in a bootstrap."""
+    is_needed_by_flux = bool(unread.renderer)
+    has_known_root = bool(repo.clusters or repo.synced)
+    if is_needed_by_flux or not has_known_root:
         return False
-    if unread.cause == "template":
+    if unread.cause == "template":  # No controller applies it; a Kustomization that lists it fails to render.
         return True
-    may_be_root = unread.text is None or re.search(r"fluxcd\.io/v|argoproj\.io/v", unread.text)
-    is_of_argo = any(
-        unread.kind == "rendered" or argo.includes_file(output.source, file) for output in repo.synced
-    )
-    return not (
-        is_of_argo or "values" in file_name_of(file) or (may_be_root and not NOT_APPLIED_PATH.search(file))
-    )
+    may_be_helm_values = "values" in file_name_of(unread.place.file)
+    return not (may_be_helm_values or _may_be_synced_by_argo(repo, unread) or _may_be_another_root(unread))
+
+
+def _may_be_synced_by_argo(repo: Repository, unread: UnreadFile) -> bool:
+    if unread.kind == "rendered":  # A failed render does not show which Application asked for it.
+        return bool(repo.synced)
+    return any(argo.includes_file(output.source, unread.place.file) for output in repo.synced)
+
+
+def _may_be_another_root(unread: UnreadFile) -> bool:
+    """Whether the file may hold a Flux or Argo CD object that the owner applies by hand."""
+    if NOT_APPLIED_PATH.search(unread.place.file):  # examples, archives and tests
+        return False
+    return unread.text is None or _GITOPS_API.search(unread.text) is not None
 
 
 DECISION = Decision(
@@ -85,5 +96,5 @@ DECISION = Decision(
         else "this repository has no Flux root Kustomization and no Argo CD Application"
     ),
     check=_check,
-    ignores=_is_unapplied,
+    ignores=_cannot_hide_a_deadlock,
 )
