@@ -1,4 +1,7 @@
-"""Add keys and tables to TOML text. Text is only inserted, so the user's comments and layout are kept."""
+"""Add keys and tables to TOML text. Text is only inserted, so the user's comments and layout are kept.
+
+tomlkit would move the separated entries of a list of tables together, away from their comments.
+"""
 
 import re
 import tomllib

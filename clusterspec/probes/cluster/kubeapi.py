@@ -35,7 +35,8 @@ from clusterspec.probes.cluster import kubeconfig as kubeconfigs
 from clusterspec.probes.cluster import labs, request_timeout, rights
 from clusterspec.probes.cluster.kubefiles import Unusable
 from clusterspec.probes.network import pools
-from clusterspec.probes.network.pools import ConnectionReuse, TimeLimitedVantage
+from clusterspec.probes.network.pools import ConnectionReuse
+from clusterspec.probes.network.time_limit import TimeLimitedVantage
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, Reset, TimedOut, Truncated, classify
 from clusterspec.probes.waiting import pause
 from clusterspec.probes.web.bodies import LimitExceeded, parse_json

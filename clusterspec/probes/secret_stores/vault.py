@@ -30,7 +30,7 @@ from clusterspec.core.jsonobjects import (
 )
 from clusterspec.core.redaction.excerpts import redact_and_truncate
 from clusterspec.probes.digests import short_sha256
-from clusterspec.probes.network.pools import TimeLimitedVantage
+from clusterspec.probes.network.time_limit import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import LimitExceeded

@@ -11,7 +11,7 @@ from urllib3.exceptions import DecodeError, HTTPError, ProtocolError, ReadTimeou
 from clusterspec.core.json_limits import JsonTooDeep, load_json
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut
 lazy from clusterspec.core.jsonobjects import JsonObject
-lazy from clusterspec.probes.network.pools import TimeLimitedVantage
+lazy from clusterspec.probes.network.time_limit import TimeLimitedVantage
 
 _MIB = 2**20
 MAX_BODY_BYTES = 16 * _MIB

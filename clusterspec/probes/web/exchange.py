@@ -18,7 +18,7 @@ from functools import cache
 from urllib.parse import quote
 
 from clusterspec.probes import contacts
-from clusterspec.probes.network.pools import TimeLimitedVantage
+from clusterspec.probes.network.time_limit import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.web.http import Response
 lazy from clusterspec.probes.vantage import Vantage

@@ -16,7 +16,8 @@ lazy from requests.cookies import RequestsCookieJar
 from clusterspec.core.redaction import excerpts
 from clusterspec.probes import deadlines
 from clusterspec.probes.describe import describe
-from clusterspec.probes.network.pools import TimeLimitedVantage, dial_from
+from clusterspec.probes.network.pools import dial_from
+from clusterspec.probes.network.time_limit import TimeLimitedVantage
 from clusterspec.probes.outcomes import Malformed, NetworkFailure, TimedOut, classify
 from clusterspec.probes.pki import authorities
 from clusterspec.probes.web import bodies, logins

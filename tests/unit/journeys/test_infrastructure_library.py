@@ -22,14 +22,21 @@ def poll_once(observe, until, **_options):
     assert until(observe())
 
 
-def get_verdict(step, *arguments):
+def get_verdict(step, **clauses):
+    """Run a step with these parts of its sentence, from the default vantage point and without a time limit."""
     try:
-        step(JOURNEY, poll_once, mock.Mock(), *arguments)
+        step(JOURNEY, poll_once, mock.Mock(), source=None, within=None, **clauses)
     except AssertionError:
         return "fail"
     except CannotObserve:
         return "unknown"
     return "pass"
+
+
+def check_port(host, state, allowed_source=None):
+    return get_verdict(
+        network.check_port, port="1", host=host, state=state, open_port=None, allowed_source=allowed_source
+    )
 
 
 def answer(*records, **fields):
@@ -60,10 +67,14 @@ def answer(*records, **fields):
 )
 def test_dns_records_are_compared_after_a_truncated_response(record_type, comparison, response, verdict):
     with mock.patch.object(network.dns, "query", side_effect=[answer(truncated=True), response]) as query:
-        assert (
-            get_verdict(network.check_dns_record, record_type, "a", comparison, "[::1]:54", None, None)
-            == verdict
+        actual = get_verdict(
+            network.check_dns_record,
+            record_type=record_type,
+            host="a",
+            comparison=comparison,
+            server="[::1]:54",
         )
+    assert actual == verdict
     assert query.call_args == mock.call(mock.ANY, "::1", "a", record_type, port=54, tcp=True)
 
 
@@ -79,13 +90,13 @@ def test_dns_records_are_compared_after_a_truncated_response(record_type, compar
 )
 def test_port_counts_as_blocked_only_if_the_control_connection_succeeds(outcomes, verdict):
     with mock.patch.object(network.tcp, "connect", side_effect=outcomes):
-        assert get_verdict(network.check_port, "1", "db", "blocked", None, None, "the VPS", None) == verdict
+        assert check_port("db", "blocked", allowed_source="the VPS") == verdict
 
 
 @pytest.mark.parametrize("host", ["-e", "a b", "a:80", "https://a", ""])
 def test_host_must_be_a_hostname_or_an_ip_address(host):
     with pytest.raises(ValueError, match="is not a hostname"):
-        get_verdict(network.check_port, "1", host, "open", None, None, None, None)
+        check_port(host, "open")
 
 
 @pytest.mark.parametrize(

@@ -7,7 +7,7 @@ import time
 import pytest
 
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.network import pools
+from clusterspec.probes.network import tls_contexts
 from clusterspec.probes.outcomes import TimedOut, Truncated
 from tests.unit.probes.servers import Authority
 
@@ -111,7 +111,7 @@ def test_alpn_protocols_of_the_shared_tls_context_cannot_be_changed(talking, tmp
         with offering.wrap_socket(sock, server_side=True) as secure:
             secure.sendall(secure.selected_alpn_protocol().encode())
 
-    shared = pools._load_tls_context(None, None, None, verify=False)
+    shared = tls_contexts._load_tls_context(None, None, None, verify=False)
     shared.set_alpn_protocols(["h2"])
     with socket.create_connection(("127.0.0.1", talking(talk))) as plain, shared.wrap_socket(plain) as secure:
         assert secure.recv(100) == b"http/1.1"

@@ -1,4 +1,4 @@
-"""What the scenarios about the planned applications read, and what they must not take for a good answer."""
+"""Recognizes the planned applications by their responses, and a Drive backup by its CronJob."""
 
 import pytest
 
@@ -11,14 +11,19 @@ from clusterspec.target.resources import drive
 STAND_INS = paths.PACKAGE / "lab/variants/backlog/unavailable/images"
 
 
-def test_each_stub_has_the_path_port_and_response_of_its_product():
-    images = {image.name: image for image in definitions.load(variants=["backlog"])}
-    for stem in (file.stem for file in STAND_INS.iterdir()):
-        (name,) = (each for each in planned.PORTS if Container("", f"example.org/a/{stem}:1").runs(each))
-        (file,) = images[stem].files
-        assert str(file.to).removesuffix("index.html") == f"/var/www{planned.PRODUCT_MARKERS[name][0]}"
-        assert images[stem].entrypoint[-1] == str(planned.PORTS[name])
-        assert planned.identify_response(200, file.source.encode(), name).itself
+@pytest.mark.parametrize("stub", sorted(file.stem for file in STAND_INS.iterdir()))
+def test_the_probe_can_reach_and_recognize_each_stub_of_the_lab(stub):
+    """This shows only that the lab's scenarios can pass. It is no evidence about the real product."""
+    image = next(image for image in definitions.load(variants=["backlog"]) if image.name == stub)
+    container = Container("", f"example.org/a/{stub}:1")
+    (product,) = filter(container.runs, planned.PORTS)
+    (page,) = image.files
+    requested_path, _marker = planned.PRODUCT_MARKERS[product]
+    served_path = str(page.to).removeprefix("/var/www").removesuffix("index.html")
+    served_port = int(image.entrypoint[-1])
+
+    assert (served_port, served_path) == (planned.PORTS[product], requested_path)
+    assert planned.identify_response(200, page.source.encode(), product).itself
 
 
 @pytest.mark.parametrize(

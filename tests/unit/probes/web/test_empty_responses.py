@@ -9,7 +9,7 @@ from clusterspec.probes.observability import collection, flows, notifications
 from clusterspec.probes.observability.history import HistoryCache
 from clusterspec.probes.observability.shipping import Labels, Pipeline
 from clusterspec.probes.outcomes import CannotObserve
-from tests.unit.probes.observability.test_effects import NOW, answer, pod
+from tests.unit.probes.observability.samples import NOW, answer, pod
 
 SERVICE = Ref("Service", "monitoring", "store")
 EMPTY = SimpleNamespace(object=SERVICE, json=lambda *_, **__: {"data": {"result": []}})
