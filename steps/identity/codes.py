@@ -103,7 +103,11 @@ def exchanged_late(
     grant = client.code(person)
     return Exchanges(
         client.ref,
-        {"late": record("the late exchange", _exchange_after_expiry(client, grant, expire), client.internet)},
+        {
+            "late": record(
+                "the late exchange", _exchange_after_expiry(client, grant, await_code_expiry), client.internet
+            )
+        },
     )
 
 

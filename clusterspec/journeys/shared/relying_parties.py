@@ -127,8 +127,8 @@ class LoginAttempt:
     Attributes:
         party: The application that the user is signing in to.
         visitor: The HTTP client that holds the attempt's cookies.
-        provider_answer: The result at the identity provider: a redirect to the application, a denial or a network failure.
-        answered_at: The time of that result, in seconds on the `SYSTEM_CLOCK` clock.
+        provider_answer: The identity provider's redirect to the application, its denial, or a network failure.
+        answered_at: The time of that answer, in seconds on the `SYSTEM_CLOCK` clock.
         outcome: The application's response to the redirect, or None if there is none yet.
         repeat: A function that repeats the login from the start.
 

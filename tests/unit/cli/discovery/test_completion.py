@@ -50,8 +50,10 @@ def contains(whole, part):
         'schema = 1\n\t[ "cluster" ]\n\t"name"=\'mine\'\n',
         '[[cluster.promised_backups]]\ndata = "a/*"\nmax_age = "26h"\n',
         '[nightly]\nnotifications = "phone"\n[credentials]\nphone.environment = "PHONE"\n',
-        '[[cluster.promised_backups]]\ndata = "a/*"\nmax_age = "26h"\n[extra]\n# the second\n'
-        '[[cluster.promised_backups]]\ndata = "b/*"\nmax_age = "26h"\n',
+        (
+            '[[cluster.promised_backups]]\ndata = "a/*"\nmax_age = "26h"\n[extra]\n# the second\n'
+            '[[cluster.promised_backups]]\ndata = "b/*"\nmax_age = "26h"\n'
+        ),
         'credentials.own.environment = "OWN"\n[cluster]\nkubeconfig = "own"\n',
     ],
 )
