@@ -1,7 +1,7 @@
 """The ``clusterspec`` command.
 
 Each subcommand is a module of `commands` whose ``add(commands)`` registers it with ``parsing.add_command``. ``--help``
-imports all of these modules, so they import the rest of the project lazily, inside their handlers.
+imports all of these modules, so they import the rest of the project lazily.
 """
 
 import argparse

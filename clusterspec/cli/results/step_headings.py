@@ -90,7 +90,7 @@ OTHER_STEPS = {
     ),
     "host_works": (
         "Check a published host",
-        "Wait until a host of an Ingress or a route passes every [website check](websites.md).",
+        "Wait until a host of an Ingress or a route passes every [website check](../check/websites.md).",
     ),
     "certificate_authority": (
         "Trust a private CA",

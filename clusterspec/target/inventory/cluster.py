@@ -52,7 +52,7 @@ class Cluster(Table):
     `"lab"` and `"none"` and `[rebuild]` require it; default: the name in the kubeconfig"""
     provider: Literal["lab", "existing", "none"] = "existing"
     """`"lab"` builds the lab, `"existing"` attaches to a running cluster, and `"none"` runs only your own scenarios,
-    [without a cluster](../docs/your-scenarios.md#test-without-a-cluster)"""
+    [without a cluster](../docs/journeys/your-scenarios.md#test-without-a-cluster)"""
     domain: kinds.Domain | None = None
     """the DNS zone of the cluster's hostnames; required by `[dns]`"""
     kubernetes_version: kinds.Version | None = None
@@ -83,7 +83,7 @@ class Cluster(Table):
     """scenarios that this cluster does not implement yet, by ID, feature (`"platform/backups"`) or category. They
     still run in their profile, but a failure counts as *planned*; the report says when one passes"""
     variants: tuple[kinds.Label, ...] = ()
-    """only in the lab: its [variants](../docs/lab.md#variants), such as `"owner"`"""
+    """only in the lab: its [variants](../docs/bootstrap/lab.md#variants), such as `"owner"`"""
     roadmap: kinds.Roadmap | None = None
     """the [roadmap](../docs/roadmap.md) in the report: the built-in `"platform"`, or your own file"""
     preloaded_images: tuple[kinds.Text, ...] = ()
@@ -92,25 +92,25 @@ class Cluster(Table):
     """nodes that may be down, such as laptops: by name (`"laptop-*"`), `"label:KEY=VALUE"` or `"taint:KEY"`. A rollout
     that they block is still a problem"""
     disabled_rules: tuple[kinds.Word, ...] = ()
-    """the reasons of [findings](../docs/findings.md) that are not reported, on any object"""
+    """the reasons of [findings](../docs/check/findings.md) that are not reported, on any object"""
     operators: tuple[kinds.File, ...] = ()
-    """files with your own [operator definitions](../docs/operators.md)"""
+    """files with your own [operator definitions](../docs/check/operators.md)"""
     conventions: kinds.Flag | None = None
     """`true`: the cluster is the reference platform, so [platform-specific](../docs/requirements.md) checks apply and
     its components must be installed. Default: `true` if `node.services` is set, otherwise `false`"""
     promised_backups: tuple[PromisedBackup, ...] = ()
-    """the PVCs and databases that must have a [backup](../docs/backups.md)"""
+    """the PVCs and databases that must have a [backup](../docs/check/backups.md)"""
     failure_domains: tuple[kinds.Word, ...] = ()
     """node labels, such as `"topology.kubernetes.io/zone"`: workloads and data must also
-    [survive the loss](../docs/risks.md#what-if-a-zone-is-lost) of any one value of each"""
+    [survive the loss](../docs/check/risks.md#what-if-a-zone-is-lost) of any one value of each"""
     built: tuple[kinds.Text, ...] = ()
     """the reverse of `planned`: scenarios tagged `@planned` that must pass on this cluster. They keep their profile"""
     ca_file: kinds.File | None = None
     """the PEM certificates of a private CA, which every command trusts in addition to the system's CAs. Browser
     scenarios then need `certutil` (Debian: `libnss3-tools`)"""
     canaries: Literal["manual", "automatic"] | None = None
-    """enables the built-in [canaries](../docs/canaries.md). `"manual"`: only `clusterspec run --create-canaries`
-    creates a canary, as for your own canaries without this key. `"automatic"`: any run creates a canary that has no
+    """enables the built-in [canaries](../docs/journeys/canaries.md). `"manual"`: only
+    `clusterspec run --create-canaries` creates a canary, as for your own canaries without this key. `"automatic"`: any run creates a canary that has no
     record"""
 
 

@@ -27,4 +27,4 @@ class Cni(Table):
     enforces_policies: kinds.Flag = False
     """`true` if the plugin enforces NetworkPolicies (Cilium and Calico do; flannel does not)"""
     cilium: Cilium | None = None
-    """[Cilium](../docs/cilium.md), if that is the plugin"""
+    """[Cilium](../docs/journeys/cilium.md), if that is the plugin"""

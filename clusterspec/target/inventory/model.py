@@ -151,7 +151,7 @@ class ParsedInventory(Table):
     rebuild: Rebuild | None = None
     """how to destroy and rebuild the cluster"""
     extra: Mapping[str, Any] = field(default_factory=dict[str, Any])
-    """any keys and tables for [your own scenarios](../docs/your-scenarios.md), but no secret"""
+    """any keys and tables for [your own scenarios](../docs/journeys/your-scenarios.md), but no secret"""
     accepted: tuple[Accepted, ...] = ()
     """accepted findings, which do not fail a scenario"""
     metrics: Metrics | None = None
@@ -179,7 +179,7 @@ class ParsedInventory(Table):
     rotation: Rotation | None = None
     """a password that a scenario may change"""
     users: Mapping[str, User] = field(default_factory=dict[str, User])
-    """the accounts that [your own scenarios](../docs/your-scenarios.md) sign in with"""
+    """the accounts that [your own scenarios](../docs/journeys/your-scenarios.md) sign in with"""
     throwaway: Throwaway | None = None
     """how to bootstrap the repository on a throwaway cluster"""
 

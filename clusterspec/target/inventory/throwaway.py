@@ -91,7 +91,7 @@ class ThrowawayStep(Table):
 
 @dataclass(frozen=True, slots=True)
 class Throwaway(Table):
-    """The [throwaway cluster](../docs/throwaway.md) of `pytest -m bootstrap --target=throwaway`."""
+    """The [throwaway cluster](../docs/bootstrap/throwaway.md) of `pytest -m bootstrap --target=throwaway`."""
 
     root: RepositoryPath | None = None
     """the folder that Flux' root Kustomization applies, or the file or folder with Argo CD's root Applications;
