@@ -39,7 +39,8 @@ refuse() {
         echo "  to do: ${!#}"
         cat <<'END'
 Alternatives:
-  - Run `make quickstart` in this repository's devcontainer on a hosted x86-64 machine: docs/bootstrap/lab.md#in-a-container
+  - Run `make quickstart` in this repository's devcontainer on a hosted x86-64 machine:
+    docs/bootstrap/lab.md#in-a-container
   - Diagnose a recorded cluster: `clusterspec check --snapshot example`
   - Test a web application, without a cluster: `clusterspec init URL`
 Testing your own cluster needs none of this: docs/your-cluster.md

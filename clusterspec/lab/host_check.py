@@ -54,7 +54,8 @@ _PRIVILEGED_ADVICE = "start the container in privileged mode, or use a virtual m
 _ALTERNATIVES = """\
 Alternatives:
   - Run `make quickstart` in this repository's devcontainer on a hosted x86-64 machine:
-  docs/bootstrap/lab.md#in-a-container - Diagnose a recorded cluster: `clusterspec check --snapshot example`
+    docs/bootstrap/lab.md#in-a-container
+  - Diagnose a recorded cluster: `clusterspec check --snapshot example`
   - Test a web application, without a cluster: `clusterspec init URL`"""
 
 

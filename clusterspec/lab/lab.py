@@ -9,6 +9,7 @@ import shutil
 import subprocess
 from dataclasses import dataclass, field
 from pathlib import Path
+from typing import TYPE_CHECKING
 lazy from collections.abc import Iterable, Mapping
 
 import jinja2
@@ -20,10 +21,14 @@ from clusterspec.lab.variants import composition
 from clusterspec.probes.cluster import request_timeout
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.vantage import NamespaceVantage
-lazy from clusterspec.lab.artifacts.build import Artifacts
-lazy from clusterspec.lab.topology import Host, Topology
+lazy from clusterspec.lab.topology import Host
 lazy from clusterspec.probes.vantage import Completed
-lazy from clusterspec.target.inventory import Acme, Dns, Ingress, Storage, StrictInventory, Vps
+lazy from clusterspec.target.inventory import Acme, Dns, Ingress, Storage, Vps
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.lab.artifacts.build import Artifacts
+    from clusterspec.lab.topology import Topology
+    from clusterspec.target.inventory import StrictInventory
 
 LABS_DIR = Path("/var/lib/clusterspec")
 WORKSPACE = "workspace"

@@ -7,14 +7,17 @@ the memory of one process.
 from __future__ import annotations
 
 from dataclasses import dataclass
+from typing import TYPE_CHECKING
 
 import pytest
 
 from clusterspec.probes.cluster.list_cache import ListCache
 from clusterspec.reports.record.model import Scenario
 from clusterspec.runner.collection import scenarios
-lazy from clusterspec.check.health.snapshot import Snapshot
-lazy from clusterspec.verify.changes import Fingerprint
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.check.health.snapshot import Snapshot
+    from clusterspec.verify.changes import Fingerprint
 
 _KEY = pytest.StashKey["SnapshotHandover"]()
 

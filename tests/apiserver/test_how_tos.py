@@ -57,7 +57,7 @@ def mounting(name, **more):
 
 
 def test_every_page_with_a_console_example_is_tested():
-    pages = (paths.ROOT / "docs").glob("*.md")
+    pages = (paths.ROOT / "docs").rglob("*.md")
     with_session = {page.stem for page in pages if "```console\n" in page.read_text(encoding="utf-8")}
     assert with_session == FOLLOWED
 

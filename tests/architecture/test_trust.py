@@ -36,7 +36,7 @@ MAY_DECIDE = {
     "clusterspec/probes/pki/tls.py": "it makes a context of the file that `trusted` returns",
     "clusterspec/probes/web/http.py": "likewise a session",
     "clusterspec/probes/cluster/kubeclient.py": "the API server is trusted as the kubeconfig says",
-    "clusterspec/probes/network/pools.py": "likewise",
+    "clusterspec/probes/network/tls_contexts.py": "likewise",
     "clusterspec/nightly/delivery.py": "a notification is no observation, and uses the user's proxy and CA",
     "clusterspec/target/identity/common.py": "it administers the identity provider, and observes nothing",
     "clusterspec/target/proxmox.py": "it powers machines, and has a CA option of its own",

@@ -34,10 +34,10 @@ AUTOMATIC = INVENTORY.replace("[cluster]", '[cluster]\ncanaries = "automatic"')
 @pytest.fixture(autouse=True)
 def notes_suite(suite, monkeypatch):
     monkeypatch.setenv("XDG_STATE_HOME", str(suite.root / "state"))
-    modules = ("sentences", "library.journey", "library.canaries", "library.http_requests")
+    modules = ("shared.sentences", "steps.journey", "steps.canaries", "steps.http_requests")
     checkout(
         suite.root,
-        *(f"clusterspec.journeys.shared.{name}" for name in modules),
+        *(f"clusterspec.journeys.{name}" for name in modules),
         "tests.collection.fake_notes",
     )
     suite.write("inventories/lab.toml", AUTOMATIC)

@@ -49,7 +49,10 @@ def test_rerun_options_report_the_scenarios_they_leave_out(pots: Suite) -> None:
             assert pots.verdicts() == {"It is warm": "fail"}
 
 
-@pytest.mark.parametrize("option", ["--assert=plain", "-pno:fixtures.owner", "-pno:fixtures.redaction"])
+@pytest.mark.parametrize(
+    "option",
+    ["--assert=plain", "-pno:clusterspec.runner.controller", "-pno:clusterspec.runner.evidence.redaction"],
+)
 def test_options_that_disable_assertions_or_required_plugins_are_refused(pots: Suite, option: str) -> None:
     result = pots.run(option)
     assert result.ret == pytest.ExitCode.USAGE_ERROR
@@ -77,7 +80,7 @@ def test_require_finished_detects_a_process_that_exited_early(suite: Suite, plac
     else:
         suite.write("inventories/lab.toml", EXISTING)
     assert suite.run_alone("--trouble", "exits" if place == "attaching" else "").ret == 0
-    assert main(["report", str(suite.root / OUT), "--require-finished"]) == 1
+    assert main(["report", str(suite.root / OUT), "--require-finished"]) == 2
     if place != "module":
         assert suite.results()["verdict"] != "pass", "the newest page is not the last green one"
 

@@ -54,7 +54,7 @@ def test_a_killed_run_leaves_a_page_that_is_marked_as_unfinished_and_shows_its_v
     assert "If that time is more than a minute ago after a reload, the run was killed" in page
     assert f'href="runs/{first.name}/index.html"' in page
     assert "<title>Green" in (first / "index.html").read_text()
-    assert main(["report", str(out), "--require-finished"]) == 1
+    assert main(["report", str(out), "--require-finished"]) == 2
     assert main(["report", str(out)]) == 1
     assert "The run did not finish" in (out / "index.html").read_text()
 

@@ -81,9 +81,7 @@ def list_leftovers(rebuild: Rebuild, variables: Variables = None) -> list[str]:
 
 
 def _run(command: Sequence[str], rebuild: Rebuild, variables: Variables) -> subprocess.CompletedProcess[str]:
-    scope = (
-        nullcontext(variables) if variables is None or isinstance(variables, Mapping) else variables(command)
-    )
+    scope = variables(command) if callable(variables) else nullcontext(variables)
     try:
         with scope as environment:
             return subprocess.run(

@@ -11,13 +11,16 @@ import shutil
 from collections.abc import Mapping
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 import yaml
 
 from clusterspec.core.text import truncate_middle
-lazy from clusterspec.bootstrap.repository.operator import CheckoutTools
-lazy from clusterspec.bootstrap.repository.reading.flux import FluxKustomization
 lazy from clusterspec.bootstrap.repository.repository import Repository
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.bootstrap.repository.operator import CheckoutTools
+    from clusterspec.bootstrap.repository.reading.flux import FluxKustomization
 
 FIRST, SECOND = "clusterspec-first", "clusterspec-second"
 _GIT_CONFIG = {

@@ -9,13 +9,16 @@ import posixpath
 from collections.abc import Sequence
 from dataclasses import dataclass, replace
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 from clusterspec.bootstrap.repository.reading import files
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target.inventory import commands
 lazy from clusterspec.probes.vantage import Completed, Vantage
-lazy from clusterspec.target.inventory.services import Repository
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.target.inventory.services import Repository
 
 TFLINT_CONFIG = ".tflint.hcl"
 _TIMEOUT_SECONDS = 600.0

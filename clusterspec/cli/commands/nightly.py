@@ -26,10 +26,10 @@ lazy from clusterspec.nightly.install.cronjob import CronJob
 lazy from clusterspec.nightly.install.plan import InstallPlan, NoHeartbeat
 lazy from clusterspec.probes.cluster.kubeapi import Api
 lazy from clusterspec.reports.record import gitignore
+lazy from clusterspec.target import provider as providers
 lazy from clusterspec.target.credentials import refuse_outside_its_lab
 lazy from clusterspec.target.inventory import load
 lazy from clusterspec.target.private_ca import trust_ca
-lazy from clusterspec.target.provider import ProviderOptions, provider_for
 
 _INSTALL_HELP = """\
 Writes a systemd service and timer, or applies a CronJob to the cluster. Nightly runs are scheduled only after the
@@ -223,7 +223,7 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
         original_inventory = load(file)
         inventory = with_fixed_context(original_inventory, args.context)
         refuse_outside_its_lab(inventory)
-        provider = provider_for(inventory, ProviderOptions())
+        provider = providers.provider_for(inventory, providers.ProviderOptions())
         config = NightlyConfig(
             inventory=inventory,
             file=file.absolute(),
@@ -324,7 +324,7 @@ def _apply_cronjob(schedule: CronJob, context: str | None) -> Iterator[str]:
     if inventory.cluster.provider == "none":
         cluster = replace(inventory.cluster, name=context, provider="existing", context=context)
         inventory = replace(inventory, cluster=cluster)
-    target = provider_for(inventory, ProviderOptions()).attach()
+    target = providers.provider_for(inventory, providers.ProviderOptions()).attach()
     yield f"installing the CronJob in cluster {target.name} (identity {target.identity})"
     yield from kubernetes.install(schedule, Api(target.kubeconfig, target.vantages["workstation"]))
 

@@ -3,14 +3,16 @@
 from __future__ import annotations
 
 from dataclasses import dataclass, field
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
 from clusterspec.core.findings.ref import Ref
 from clusterspec.core.jsonobjects import JsonObject
-lazy from clusterspec.check.health.backups.data import Data
-lazy from clusterspec.check.health.backups.model import Backup
 lazy from clusterspec.check.health.backups.objects import PvcUsers
-lazy from clusterspec.check.health.snapshot import Snapshot
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.check.health.backups.data import Data
+    from clusterspec.check.health.backups.model import Backup
+    from clusterspec.check.health.snapshot import Snapshot
 
 DatabaseEngine = Literal["mariadb", "postgresql"]
 """The supported database engines. "mariadb" includes MySQL, because the same client works for both."""

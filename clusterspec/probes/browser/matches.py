@@ -8,15 +8,18 @@ from collections.abc import Generator, Iterator, Sequence
 from contextlib import contextmanager, suppress
 from dataclasses import dataclass, field
 from functools import reduce
-from typing import Literal
+from typing import TYPE_CHECKING, Literal
 
-lazy from playwright.sync_api import Dialog, Frame, Locator, Page
+lazy from playwright.sync_api import Dialog, Frame, Page
 
 from clusterspec.probes.browser import rows
 from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import list_loaded_frames
 from clusterspec.probes.web.readings import INVISIBLE, LOOKALIKES, simplify_typography
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from playwright.sync_api import Locator
 
 Kind = Literal["button or link", "field", "list", "checkbox", "file field", "option", "element"]
 """An "element" is a button or link, or else anything with that label, title, alternative text or placeholder."""

@@ -12,7 +12,7 @@ import socket
 import ssl
 import threading
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any
 lazy from collections.abc import Sequence
 
 import websocket
@@ -22,8 +22,10 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.probes import contacts, deadlines
 from clusterspec.probes.cluster import rights, websockets
 from clusterspec.probes.outcomes import CannotObserve
-lazy from clusterspec.probes.cluster.kubeapi import Api
 lazy from clusterspec.probes.vantage import Completed
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.probes.cluster.kubeapi import Api
 
 _DATA, _ERROR = b"\x00", b"\x01"
 """Each WebSocket message starts with its channel byte. A channel's first message holds only the port number."""

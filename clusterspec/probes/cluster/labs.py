@@ -14,14 +14,17 @@ import re
 from base64 import b64decode
 from dataclasses import dataclass
 from pathlib import Path
+from typing import TYPE_CHECKING
 
 lazy from cryptography import x509
 lazy from cryptography.x509.oid import NameOID
 
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import ExecVantage, Limited, LocalVantage, NamespaceVantage
-lazy from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 lazy from clusterspec.probes.vantage import Vantage
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.probes.cluster.kubeconfig import Kubeconfig
 
 ORGANIZATION = "clusterspec lab"
 """The organization in the subject of a lab's CA. The organizational unit is the lab's name."""

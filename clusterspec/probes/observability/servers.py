@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import datetime
 from http import HTTPStatus
-from typing import Any
+from typing import TYPE_CHECKING, Any
 from urllib.parse import urlencode
 
 import yaml
@@ -31,8 +31,10 @@ from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.web import http
 from clusterspec.probes.web.bodies import MAX_BULK_BYTES, fail_if_stalled, read_excerpt
 from clusterspec.probes.web.rules import UNANSWERED
-lazy from clusterspec.probes.cluster.kubeapi import Api
 lazy from clusterspec.probes.vantage import Vantage
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.probes.cluster.kubeapi import Api
 
 NO_READY_POD = Rule(
     "NoReadyPod",

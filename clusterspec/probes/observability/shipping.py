@@ -8,6 +8,7 @@ from collections import Counter
 from collections.abc import Collection, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from http import HTTPStatus
+from typing import TYPE_CHECKING
 
 from clusterspec.core.findings.finding import Finding
 from clusterspec.core.findings.ref import Ref
@@ -23,7 +24,9 @@ from clusterspec.probes.observability.logs import Line, Question, Store, Victori
 from clusterspec.probes.observability.servers import TEST_NAMESPACE_PATTERN, Failed, Server
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
 from clusterspec.probes.recovery.templates import list_secret_names
-lazy from clusterspec.probes.cluster.kubeapi import Api
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.probes.cluster.kubeapi import Api
 
 WRONG_LABELS = Rule(
     "WrongLabels",

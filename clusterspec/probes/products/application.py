@@ -8,13 +8,12 @@ from __future__ import annotations
 
 from collections.abc import Mapping
 from dataclasses import dataclass, field
-from typing import Any, Protocol
+from typing import TYPE_CHECKING, Any, Protocol
 lazy from collections.abc import Callable, Collection, Iterable
 lazy from pathlib import Path
 
 lazy from clusterspec.core.findings.finding import Finding
 lazy from clusterspec.core.jsonobjects import JsonShape
-lazy from clusterspec.probes.browser.site import Pages
 lazy from clusterspec.probes.capacity.levels import Expiry
 lazy from clusterspec.probes.oidc.relying_party import Access, Account, Party, Refusal, SignedIn, Start
 lazy from clusterspec.probes.oidc.tokens import Revealed
@@ -23,6 +22,9 @@ lazy from clusterspec.probes.outcomes import NetworkFailure
 lazy from clusterspec.probes.settings.recorded import Settings
 lazy from clusterspec.probes.strangers.visitor import Visitor
 lazy from clusterspec.probes.vantage import Vantage
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from clusterspec.probes.browser.site import Pages
 
 EMAIL, ROLE, SOURCE = "email", "role", "source"
 """Optional fields of an account record. ROLE says whether the user is an administrator."""

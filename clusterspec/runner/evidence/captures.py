@@ -9,9 +9,9 @@ import re
 import time
 from contextlib import suppress
 from dataclasses import dataclass, field
-from typing import Any
+from typing import TYPE_CHECKING, Any
 
-lazy from playwright.sync_api import Frame, Page
+lazy from playwright.sync_api import Page
 
 from clusterspec.probes.browser import page_secrets
 from clusterspec.probes.browser.activity import has_changed
@@ -19,6 +19,9 @@ from clusterspec.probes.browser.dom import build_script
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_text import list_loaded_frames
 lazy from clusterspec.core.redaction.redactor import Redactor
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from playwright.sync_api import Frame
 
 # Returns a frame's rendered text, its boxes and its markup. A box is an element whose text has no node, such as a
 # field, or which a highlight cannot cover. The nodes and the boxes stay in the page for `_MASK_SCRIPT`.

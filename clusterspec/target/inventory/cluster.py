@@ -110,8 +110,8 @@ class Cluster(Table):
     scenarios then need `certutil` (Debian: `libnss3-tools`)"""
     canaries: Literal["manual", "automatic"] | None = None
     """enables the built-in [canaries](../docs/journeys/canaries.md). `"manual"`: only
-    `clusterspec run --create-canaries` creates a canary, as for your own canaries without this key. `"automatic"`: any run creates a canary that has no
-    record"""
+    `clusterspec run --create-canaries` creates a canary, as for your own canaries without this key. `"automatic"`: any
+    run creates a canary that has no record"""
 
 
 @dataclass(frozen=True, slots=True)

@@ -44,13 +44,12 @@ def unpacked(file, folder):
 def checkout(tmp_path, monkeypatch):
     monkeypatch.delenv("CLUSTERSPEC_VERSION", raising=False)
     folder = tmp_path / "a checkout"
-    for name in ("clusterspec", "steps"):
+    for name in ("clusterspec/core", "steps"):
         (folder / name).mkdir(parents=True)
     for name in (*FILES, "clusterspec/core/paths.py"):
         shutil.copy(paths.ROOT / name, folder / name)
     (folder / "clusterspec/commit.txt").write_text("$Format:%h$\n")
     (folder / "steps/a.py").touch()
-    (folder / "clusterspec/steps").symlink_to("../steps")
     git(folder, "init", "-q")
     git(folder, "add", ".")
     git(folder, "commit", "-q", "-m", "Begin")

@@ -47,7 +47,7 @@ def test_cluster_with_a_different_identity_is_refused(cluster: dict[str, Any], t
         order(tmp_path, other).preflight()
 
 
-@pytest.mark.parametrize(("tier", "nightly"), [("all", {}), ("conformance", {"plant_faults": True})])
+@pytest.mark.parametrize(("profile", "nightly"), [("all", {}), ("conformance", {"plant_faults": True})])
 def test_disruptive_nightly_run_requires_confirm_target(
     cluster: dict[str, Any], tmp_path: Path, profile: str, nightly: dict[str, Any]
 ) -> None:

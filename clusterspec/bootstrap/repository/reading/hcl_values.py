@@ -7,12 +7,13 @@ import re
 import textwrap
 from collections.abc import Iterator, Mapping
 from dataclasses import dataclass, field
-from typing import Any
-
-lazy from tree_sitter import Node
+from typing import TYPE_CHECKING, Any
 
 from clusterspec.bootstrap.repository.reading import limits
 from clusterspec.bootstrap.repository.values import Expression, Map, Seq
+
+if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
+    from tree_sitter import Node
 
 MAX_REFERENCE_DEPTH = 40
 """The maximum number of nested references."""

@@ -108,8 +108,6 @@ def checkout(tmp_path: Path) -> Path:
         (root / name).parent.mkdir(parents=True, exist_ok=True)
         (root / name).write_text("degrees = 100\n")
     (root / "steps/kettle.py").chmod(0o775)
-    (root / "clusterspec").mkdir()
-    (root / "clusterspec/steps").symlink_to("../steps")
     for argv in (("init", "--quiet"), ("add", ".")):
         subprocess.run(["git", "-C", root, *argv], check=True)
     (root / "steps/mine.toml").write_text("untracked")
@@ -137,7 +135,6 @@ def test_the_image_has_the_tracked_files_without_tests(checkout: Path, tmp_path:
         "opt/clusterspec/reports/out",
         "opt/clusterspec/steps/kettle.py",
         "opt/clusterspec/steps/__pycache__/kettle.cpython-315.pyc",
-        "opt/clusterspec/clusterspec/steps",
     }
     assert {"etc/gitconfig", "usr/local/bin/ssh"} <= files.keys()
 

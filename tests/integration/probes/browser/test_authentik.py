@@ -91,7 +91,7 @@ def test_a_refusal_quotes_the_message_from_authentik(
 
 
 def test_an_unknown_stage_is_quoted(browser: Browser, monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(provider_flow, "PATIENCE_SECONDS", 1.0)
+    monkeypatch.setattr(provider_flow, "BASE_WAIT_SECONDS", 1.0)
     with flow(browser, '["ak-stage-identification", "ak-stage-captcha"]') as visitor:
         outcome = authentik.sign_in(visitor.page, "ada", "right")
     assert isinstance(outcome, Stuck)

@@ -9,7 +9,7 @@ from clusterspec.core import git
 
 
 def read(folder: Path, *arguments: str) -> str:
-    return git.read(folder, *arguments, env=git.build_environment(), timeout=60)
+    return git.read(folder, *arguments, timeout=60)
 
 
 @pytest.fixture
@@ -29,10 +29,13 @@ def test_fsmonitor_is_disabled_although_the_checkout_enables_it(checkout: Path) 
 def test_the_variables_of_a_hook_are_ignored(checkout: Path, monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("GIT_INDEX_FILE", str(checkout / "other-index"))
     assert read(checkout, "ls-files") == "file\n"
-    assert git.read(checkout, "ls-files", env=os.environ, timeout=60) == ""
+    assert git.run(checkout, "ls-files", env=os.environ, timeout=60).stdout == b""
 
 
-def test_the_output_is_empty_if_git_fails_or_is_missing(checkout: Path) -> None:
+def test_the_output_is_empty_if_git_fails_or_is_missing(
+    checkout: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
     assert read(checkout, "rev-parse", "no-such-revision") == ""
     assert read(checkout / "missing", "ls-files") == ""
-    assert git.read(checkout, "ls-files", env={"PATH": str(checkout)}, timeout=60) == ""
+    monkeypatch.setenv("PATH", str(checkout))
+    assert read(checkout, "ls-files") == ""
