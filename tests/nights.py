@@ -7,7 +7,8 @@ import sys
 from pathlib import Path
 
 from clusterspec import cli
-from clusterspec.core import paths
+from clusterspec.cli.commands import nightly as nightly_command
+from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.target import provider
 from tests import warm
 from tests.collection.conftest import FEATURE, INVENTORY, ROOT, STEPS, checkout, with_ids
@@ -57,6 +58,6 @@ if __name__ == "__main__":
     fake = importlib.import_module("tests.collection.fake_target")
     importlib.import_module("tests.collection.fake_fault")
     here = Path(sys.argv[1])
-    paths.ROOT = here
+    nightly_command.NightlyConfig = lambda **fields: NightlyConfig(**fields | {"root": here})
     provider.provider_for = lambda inventory, options: fake.FakeProvider(here, inventory, options, "")
     sys.exit(cli.main(["nightly", *sys.argv[2:]]))

@@ -24,13 +24,13 @@ class Cold:
     def before(self, _target: Target) -> Mapping[str, Any]:
         return {}
 
-    def break_(self, _target: Target, _memo: Mapping[str, Any]) -> None:
+    def inject(self, _target: Target, _memo: Mapping[str, Any]) -> None:
         COLD.touch()
 
-    def mend(self, _target: Target, _memo: Mapping[str, Any]) -> None:
+    def revert(self, _target: Target, _memo: Mapping[str, Any]) -> None:
         COLD.unlink(missing_ok=True)
 
-    def mended(self, _target: Target, _memo: Mapping[str, Any]) -> bool:
+    def reverted(self, _target: Target, _memo: Mapping[str, Any]) -> bool:
         return not COLD.exists()
 
 

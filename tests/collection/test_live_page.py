@@ -55,7 +55,7 @@ def test_a_killed_run_leaves_a_page_that_is_marked_as_unfinished_and_shows_its_v
     assert f'href="runs/{first.name}/index.html"' in page
     assert "<title>Green" in (first / "index.html").read_text()
     assert main(["report", str(out), "--require-finished"]) == 2
-    assert main(["report", str(out)]) == 1
+    assert main(["report", str(out)]) == 2
     assert "The run did not finish" in (out / "index.html").read_text()
 
 

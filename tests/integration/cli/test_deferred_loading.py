@@ -89,7 +89,7 @@ def run_pytest(suite, conftest, *options):
     """Return the exit status, the verdicts, and the lines that report a mistake in a feature."""
     (suite.folder / "conftest.py").write_text(HEADER + conftest)
     (suite.folder / "reports/out/results.json").unlink(missing_ok=True)
-    process = warm.run_cold(["pytest", *options], cwd=suite.folder, env=suite.environment)
+    process = suite.start("pytest", *options, start=warm.run_cold)
     mistakes = {line for line in process.stdout.splitlines() if " definition" in line}
     has_results = (suite.folder / "reports/out/results.json").exists()
     return process.returncode, suite.read_verdicts() if has_results else {}, mistakes
