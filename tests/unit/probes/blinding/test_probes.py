@@ -72,6 +72,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
         "test_planned_applications.py",
     ),
     "probes.network.pools.dial_from": ("changes a client that has sent nothing", "test_http.py"),
+    "probes.network.time_limit.guard_socket": ("registers a socket, and sends nothing", "test_http.py"),
     "probes.recovery.admission.report_rejected_pods": (
         "lists by `snapshots.take`, and only after a refusal",
         "test_recovery.py",
