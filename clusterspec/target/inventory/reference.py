@@ -115,6 +115,7 @@ class _Schema(GenerateJsonSchema):
 def build_json_schema() -> dict[str, Any]:
     """The JSON schema of an inventory, for editors. It does not contain the checks between sections."""
     json_schema = get_type_adapter(ParsedInventory).json_schema(schema_generator=_Schema)
+    json_schema["title"] = "Inventory"
     for table in iter_table_classes():
         table_schema = json_schema if table is ParsedInventory else json_schema["$defs"][table.__name__]
         for name, key in get_table_keys(table).items():
