@@ -24,6 +24,7 @@ from clusterspec.probes.browser.session import CHROMIUM_FLAGS
 from clusterspec.reports.evaluation.run_evaluation import evaluate_run
 from clusterspec.reports.exports import results
 from clusterspec.reports.pages import fleet
+from clusterspec.reports.record import clusters as grouping
 from clusterspec.reports.record import history, store
 from clusterspec.reports.record.model import Run, Scenario, Verdict
 from clusterspec.reports.record.past import PastRun
@@ -57,7 +58,11 @@ def _measure_fleet(out: Path, recorded: Path, run: Run, clusters: int, nights: i
             for back in range(1, nights):
                 index.add(_simulate_earlier_run(last, back, rng))
         indexed = time.perf_counter()
-        page = fleet.render(out, index, {incident.slug: incident for incident in run.incidents})
+        page = fleet.render(
+            out,
+            grouping.group_by_cluster(index.runs()),
+            {incident.slug: incident for incident in run.incidents},
+        )
     rendered = time.perf_counter()
     (out / fleet.PAGE).write_text(page, encoding="utf-8")
     own_memory, children = (
@@ -89,6 +94,7 @@ def _simulate_run(out: Path, recorded: Path, number: int) -> Path:
         id=name,
         cluster=f"cluster-{number:04}",
         started=text.format_timestamp(start_time),
+        identity=f"identity-{number}",
         scenarios=scenarios,
     )
     return _write_results(store.run_folder(out, name), simulated)

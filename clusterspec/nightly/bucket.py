@@ -1,8 +1,9 @@
 """Uploads a nightly run's reports to an S3 bucket, using the same layout as the folder of saved runs."""
 
 import mimetypes
+import posixpath
 import re
-from collections.abc import Iterator, Mapping
+from collections.abc import Iterable, Iterator, Mapping
 from functools import partial
 from io import BytesIO
 from pathlib import Path
@@ -28,7 +29,9 @@ from clusterspec.nightly.delivery import (
 )
 from clusterspec.probes.web.bodies import LimitExceeded, limit_responses
 from clusterspec.reports import publish
+from clusterspec.reports.pages import links, short_page
 from clusterspec.reports.record import history, store
+from clusterspec.reports.record.past import PastRun
 from clusterspec.target.inventory import Bucket
 
 _WRONG_REGION_CODES = frozenset({"AuthorizationHeaderMalformed", "PermanentRedirect"})
@@ -36,43 +39,84 @@ _ERROR_CODE = re.compile(r"(?:[A-Z][a-z]{1,14}){1,8}")
 """Matches codes such as NoSuchBucket. Any other text of the server might repeat a credential."""
 
 
-def upload_reports(config: NightlyConfig, run_id: str) -> Iterator[str]:
-    """Upload a run's reports under the cluster's name. Yield an error message if that fails."""
+def upload_reports(config: NightlyConfig, run_id: str, *, with_runs: bool = True) -> Iterator[str]:
+    """Upload a run's reports under the cluster's name. Yield an error message if that fails.
+
+    Without `with_runs`, only the documents at the top are uploaded.
+    """
     cluster, bucket = config.inventory.cluster.name, config.inventory.nightly.bucket
     if bucket is None:
         return
-    folder = store.run_folder(config.out, run_id)
-    # Skip missing reports: `publication.publish_reports` has already reported them.
-    documents = {
-        name: (folder / name).read_bytes() for name in publish.DOCUMENTS if (folder / name).is_file()
-    }
-    if config.schedule:  # only its latest report, because nothing deletes old ones
-        prefixes = (f"schedules/{config.schedule}/",)
-    else:
-        prefixes = ("",) if _repeats_previous_run(config, run_id) else (f"runs/{run_id}/", "")
-    objects = {
-        f"{cluster}/{prefix}{name}": content for prefix in prefixes for name, content in documents.items()
-    }
+    location = f"{store.SCHEDULES}/{config.schedule}" if config.schedule else "."
+    objects = dict(_read_run_files(config.out, run_id, location)) if with_runs else {}
+    objects |= _read_top_documents(config.out, run_id, location, publish.DOCUMENTS)
+    main = store.get_main_folder(config.out)
+    if with_runs and main != config.out and (newest := store.find_newest(main)):
+        ended = store.get_mtime(store.run_folder(config.out, run_id) / store.RUN_FILE)
+        updated = [name for name in publish.STATE_DOCUMENTS if store.get_mtime(main / name) >= ended]
+        objects |= _read_top_documents(main, newest.name, ".", updated)
+    objects = {posixpath.normpath(f"{cluster}/{name}"): content for name, content in objects.items()}
     yield from try_channel("bucket", lambda: _upload_objects(config, bucket, objects))
 
 
-def _repeats_previous_run(config: NightlyConfig, run_id: str) -> bool:
-    """Whether a run has no scenarios, or the previous one was on the same day and had the same verdicts and findings.
+def _read_run_files(out: Path, run_id: str, location: str) -> Iterator[tuple[str, bytes]]:
+    """Yield the path and content of a run's own files.
 
-    Such a run gets no folder of its own, because nothing deletes old reports from the bucket.
+    Nothing deletes old reports from the bucket. A run that repeats the previous one therefore gets only a short page,
+    and its other files are kept at the top until the next run replaces them.
     """
-    target = config.inventory.cluster.name, config.file.stem
-    match history.query_index(config.out, lambda index: index.runs(*target, limit=2)):
-        case [latest, *_] if latest.id == run_id and not latest.verdicts:
-            return True
-        case [latest, previous] if latest.id == run_id:
-            is_same_day = store.get_run_day(previous.id) == store.get_run_day(run_id)
-            return is_same_day and (latest.verdicts, latest.findings) == (
-                previous.verdicts,
-                previous.findings,
-            )
-        case _:
-            return False
+    folder = store.run_folder(out, run_id)
+    latest, previous = _find_with_previous(out, run_id)
+    if latest is None:
+        return
+    is_repeated = _is_repeated(latest, previous)
+    for name in publish.list_linked_files(folder):
+        if not is_repeated:
+            yield f"{location}/runs/{run_id}/{name}", (folder / name).read_bytes()
+        elif name not in publish.DOCUMENTS:
+            yield f"{location}/{name}", (folder / name).read_bytes()
+    if is_repeated:
+        page = short_page.render(latest, has_results=False).encode("utf-8", "backslashreplace")
+        yield f"{location}/runs/{run_id}/{publish.PAGE}", page
+
+
+def _read_top_documents(out: Path, run_id: str, location: str, names: Iterable[str]) -> dict[str, bytes]:
+    """Return the documents at the top of `out` by path. `publication.publish_reports` has reported missing ones."""
+    own_folder = posixpath.normpath(f"{location}/runs/{run_id}")
+    is_repeated = _is_repeated(*_find_with_previous(out, run_id))
+
+    def rename(path: str) -> str:
+        is_at_top = is_repeated and path.startswith(f"{own_folder}/") and not path.endswith(publish.PAGE)
+        return f"{location}{path.removeprefix(own_folder)}" if is_at_top else path
+
+    documents = {name: (out / name).read_bytes() for name in names if (out / name).is_file()}
+    return {
+        f"{location}/{name}": links.relocate(content, location, location, rename)
+        if name.endswith(".html")
+        else content
+        for name, content in documents.items()
+    }
+
+
+def _find_with_previous(out: Path, run_id: str) -> tuple[PastRun | None, PastRun | None]:
+    """Return a run, if it has results, and the run of the same inventory before it."""
+    runs = [run for run in history.list_runs(out) if run.id <= run_id and run.verdicts]
+    if not runs or runs[0].id != run_id:
+        return None, None
+    return runs[0], next(
+        (run for run in runs[1:] if (run.cluster, run.target) == (runs[0].cluster, runs[0].target)), None
+    )
+
+
+def _is_repeated(run: PastRun | None, previous: PastRun | None) -> bool:
+    """Whether the previous run was on the same day, and had the same verdicts and findings."""
+    if not (run and previous) or store.get_run_day(previous.id) != store.get_run_day(run.id):
+        return False
+    return (run.verdict, run.verdicts, run.findings) == (
+        previous.verdict,
+        previous.verdicts,
+        previous.findings,
+    )
 
 
 def upload_test_object(config: NightlyConfig, bucket: Bucket) -> None:

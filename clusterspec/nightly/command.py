@@ -21,6 +21,7 @@ from clusterspec.core.state import permissions
 from clusterspec.lab.artifacts.tools import add_tools_to_path
 from clusterspec.nightly import channels, night, own_pins, schedules, shards
 from clusterspec.nightly.configuration import NightlyConfig, Refused, Shard
+from clusterspec.nightly.install.plan import STATE_DIR
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.probes import login_backoff
 from clusterspec.reports.record.attempts import Attempt, recording_failure
@@ -189,7 +190,8 @@ def _send_first_heartbeat(config: NightlyConfig) -> CommandResult:
     if connection_errors := config.admit():
         return _report_error("error", connection_errors[0], Outcome.UNKNOWN)
     config.out.mkdir(parents=True, exist_ok=True)
-    if config.schedule and (pages := config.inventory.nightly.pages):
+    pages = config.inventory.nightly.pages
+    if pages and (config.schedule or pages.is_relative_to(STATE_DIR)):
         permissions.create_public_folder(pages)
     # The user may have corrected a credential whose change cannot be detected.
     login_backoff.reset_delays(config.login_state or config.out / schedules.LOGIN_STATE)

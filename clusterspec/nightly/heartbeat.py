@@ -140,7 +140,9 @@ def _format_message(
     problem_lines = "".join(f"\n- {problem}" for problem in problems)
     suffix = messages.truncate_message(messages.escape_mentions(problem_lines), limit // 2, size)
     return (
-        messages.truncate_message(messages.escape_mentions(nightly_run.text), limit - size(suffix), size)
+        messages.truncate_message(
+            messages.escape_mentions(nightly_run.text, nightly_run.link), limit - size(suffix), size
+        )
         + suffix
     )
 

@@ -4,6 +4,7 @@ There is one issue for each cluster and profile.
 """
 
 from collections.abc import Collection, Iterator
+from dataclasses import replace
 from http import HTTPStatus
 from typing import Any, cast
 
@@ -34,10 +35,10 @@ def open_or_close_issue(
     posted as a comment if an issue is already open. Raises ``NotDelivered``.
     """
     title = _format_title(nightly_run.cluster, nightly_run.profile)
-    body = _format_code_block(nightly_run.text) if nightly_run.reasons else nightly_run.text
+    body = _format_report(nightly_run) if nightly_run.reasons else nightly_run.text
     if nightly_run.outcome is Outcome.RED:
         if news and (numbers := find_open_issues(issues, token, title)):
-            _add_comment(issues, token, numbers[0], _format_code_block(news.text))
+            _add_comment(issues, token, numbers[0], _format_report(news))
         else:
             ensure_open_issue(issues, token, title, body)
     if nightly_run.outcome is Outcome.GREEN:
@@ -82,8 +83,10 @@ def _format_title(cluster: str, profile: str) -> str:
     return f"The nights of {cluster} are red ({profile})"
 
 
-def _format_code_block(text: str) -> str:
-    return wrap_in_code_fence(messages.truncate_message(text, _MAX_BODY_BYTES))
+def _format_report(nightly_run: NightlyRun) -> str:
+    """Quote the run's text, and put its link outside the code block, where it can be followed."""
+    block = wrap_in_code_fence(messages.truncate_message(replace(nightly_run, link="").text, _MAX_BODY_BYTES))
+    return f"{block}\n\n{nightly_run.link}" if nightly_run.link else block
 
 
 def _open_issue(issues: Issues, token: Secret, title: str, body: str) -> None:

@@ -14,6 +14,7 @@ from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.outcome import Outcome
 from clusterspec.nightly.profiles import PROFILES
 from clusterspec.nightly.session import ProcessResult
+from clusterspec.reports import publish
 from clusterspec.reports.evaluation import pins
 from clusterspec.reports.evaluation.digest import Digest, build_digest, group_unsupported
 from clusterspec.reports.evaluation.roots import group_by_root_cause, list_run_reasons
@@ -131,7 +132,7 @@ def evaluate_session(
     except store.UnreadableRun as problem:
         return evaluate_unsaved_run([*reliability_errors, text.ensure_full_stop(str(problem))])
     return evaluate_saved_run(
-        run, reliability_errors, selection, failed=ended.code == 1, needs_pins=needs_pins
+        run, reliability_errors, selection, failed=ended.code == 1, needs_pins=needs_pins, out=tracker.out
     )
 
 
@@ -141,12 +142,18 @@ def evaluate_unsaved_run(blind: Sequence[str]) -> RunEvaluation:
 
 
 def evaluate_saved_run(
-    run: Run, blind: Sequence[str], selection: str, *, failed: bool = False, needs_pins: bool = True
+    run: Run,
+    blind: Sequence[str],
+    selection: str,
+    *,
+    failed: bool = False,
+    needs_pins: bool = True,
+    out: Path | None = None,
 ) -> RunEvaluation:
     """Evaluate a saved run.
 
     ``blind`` lists reasons why the record is unreliable, and ``failed`` says whether pytest reported a failure.
-    ``needs_pins`` is false for a run that creates the first pins file itself.
+    ``needs_pins`` is false for a run that creates the first pins file itself. ``out`` is the folder with its history.
     """
     run = replace(run, conclusion=None)  # an upgrade gate adds its own
     verdicts, blind = evaluate_run(run), [*blind]
@@ -160,7 +167,7 @@ def evaluate_saved_run(
     missing_pins = [_NO_PINS_MESSAGE] if needs_pins and not (run.pins or run.is_attempt) else []
     doubts = () if run.is_attempt and run.interrupted else (*blind, *missing_pins)
     run = replace(run, doubts=(*run.doubts, *doubts), problems=(*run.problems, *narrowed))
-    verdicts = evaluate_run(run)
+    verdicts = publish.evaluate_with_history(out, run) if out else evaluate_run(run)
     run_digest = build_digest(run, verdicts)
     ranked_causes = [entry.root for entry in (*run_digest.problems, *run_digest.unobserved) if entry.root]
     reasons = (

@@ -23,9 +23,15 @@ def count_bytes(message: str) -> int:
     return len(message.encode())
 
 
-def escape_mentions(message: str) -> str:
-    """Insert a zero-width space into each mention, hashtag and URL, so that chat services do not link it."""
-    return _LINK_TRIGGERS.sub(lambda match: match[0] + _ZERO_WIDTH_SPACE, text.sanitize_text(message))
+def escape_mentions(message: str, link: str = "") -> str:
+    """Insert a zero-width space into each mention, hashtag and URL, so that chat services do not link it.
+
+    A line that is exactly `link` stays as it is.
+    """
+    return "\n".join(
+        line if line == link else _LINK_TRIGGERS.sub(lambda match: match[0] + _ZERO_WIDTH_SPACE, line)
+        for line in text.sanitize_text(message).split("\n")
+    )
 
 
 def truncate_message(message: str, limit: int, size: SizeFunction = count_bytes) -> str:

@@ -17,11 +17,12 @@ from clusterspec.nightly import bucket, fault_injection, news, own_pins, schedul
 from clusterspec.nightly.configuration import NightlyConfig, Refused
 from clusterspec.nightly.judged_run import NewRunTracker, RunEvaluation, add_reasons, run_specification
 from clusterspec.nightly.outcome import NightlyRun, Outcome
-from clusterspec.nightly.publication import publish_reports
+from clusterspec.nightly.publication import get_published_path, publish_reports
 from clusterspec.nightly.statuses import build_statuses
 from clusterspec.reports import publish
 from clusterspec.reports.record import archive, store
 from clusterspec.reports.record.attempts import Attempt, describe_error
+from clusterspec.reports.record.model import Run
 from clusterspec.target.inventory.problem import UserError
 
 FAULT_RUNS_DIR = "planted"
@@ -66,7 +67,7 @@ def run(config: NightlyConfig, started: float | None = None) -> NightlyRun:
     attempt = begin_attempt(config)
     try:
         # Its readers must not see the last result as the newest one if this process is killed.
-        _publish_run(config, attempt.folder.name)
+        _publish_run(config, attempt.folder.name, with_runs=False)
         with _remove_lab_afterwards(config):
             with timer.phase("preflight"):
                 preflight_errors = config.preflight()
@@ -126,6 +127,8 @@ def begin_attempt(config: NightlyConfig) -> Attempt:
     """Record that a nightly run has begun. The caller holds the lock."""
     with contextlib.suppress(OSError):
         (config.out / "runs").mkdir(exist_ok=True)
+        if config.schedule:  # schedules share their history through this folder, even without a nightly run
+            (config.out.parent.parent / "runs").mkdir(exist_ok=True)
     attempt = Attempt(config.out, config.file.stem, "clusterspec nightly", Redactor())
     attempt.cluster = config.inventory.cluster.name
     attempt.begin()
@@ -139,9 +142,18 @@ def _run_scenarios(config: NightlyConfig, timer: _PhaseTimer) -> RunEvaluation:
     return run_specification(config, timer.seconds_left, how=restore_options)
 
 
-def _publish_run(config: NightlyConfig, run_id: str) -> tuple[str, ...]:
-    errors = publish_reports(config.out, run_id, config.inventory.nightly.pages)
-    return (*errors, *bucket.upload_reports(config, run_id))
+def _publish_run(config: NightlyConfig, run_id: str, *, with_runs: bool = True) -> tuple[str, ...]:
+    errors = publish_reports(config.out, run_id, config.inventory.nightly.pages, with_runs=with_runs)
+    return (*errors, *bucket.upload_reports(config, run_id, with_runs=with_runs))
+
+
+def _build_link(config: NightlyConfig, run: Run | None) -> str:
+    """Return the address of a run's permanent page, or of the newest page if there is no result; "" if unknown."""
+    settings = config.inventory.nightly
+    folder = f"{store.SCHEDULES}/{config.schedule}/" if config.schedule else ""
+    path = f"{folder}runs/{run.id}/{publish.PAGE}" if run and run.scenarios else f"{folder}{publish.PAGE}"
+    published = get_published_path(path) if settings.pages else path
+    return f"{settings.report_url.rstrip('/')}/{published}" if settings.report_url else ""
 
 
 def _build_nightly_run(
@@ -173,6 +185,7 @@ def _build_nightly_run(
         to_pin=run_digest.to_pin if run_digest and not config.schedule else "",
         schedule=config.schedule,
         scenarios=statuses,
+        link=_build_link(config, evaluation.run),
     )
 
 

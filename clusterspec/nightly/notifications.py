@@ -57,6 +57,7 @@ def try_notify(addresses: Iterable[Secret], nightly_run: NightlyRun) -> Mapping[
         nightly_run.title,
         nightly_run.text,
         _NOTIFY_TYPE_BY_OUTCOME.get(nightly_run.outcome, apprise.NotifyType.WARNING),
+        nightly_run.link,
     )
 
 
@@ -67,8 +68,9 @@ def raise_for_failures(failures: Mapping[Secret, str]) -> None:
 
 
 def _send_all(
-    addresses: Iterable[Secret], title: str, body: str, kind: apprise.NotifyType
+    addresses: Iterable[Secret], title: str, body: str, kind: apprise.NotifyType, link: str = ""
 ) -> dict[Secret, str]:
+    title, body = messages.escape_mentions(title), messages.escape_mentions(body, link)
     # apprise logs addresses, which contain tokens.
     logging.getLogger("apprise").disabled = True
     # Disable apprise's threads, which would delay this process's exit. Disable redirects too: the GET that replaces
@@ -103,9 +105,7 @@ def _send(service: apprise.NotifyBase, title: str, body: str, kind: apprise.Noti
         service.verify_certificate = delivery.get_ca_bundle()  # pyright: ignore[reportAttributeAccessIssue] - as in requests
     if service.overflow_mode == apprise.OverflowMode.UPSTREAM:
         service.overflow_mode = apprise.OverflowMode.TRUNCATE
-    title, body = _truncate_for_service(
-        service, messages.escape_mentions(title), messages.escape_mentions(body)
-    )
+    title, body = _truncate_for_service(service, title, body)
     notifier = apprise.Apprise(service, asset=service.asset)
     # apprise escapes a text for the service only if it is told that it is plain.
     plain = apprise.NotifyFormat.TEXT

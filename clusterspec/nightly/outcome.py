@@ -44,6 +44,7 @@ class NightlyRun:
         scope: A phrase that says how much was checked. It completes the title "CLUSTER is green in …".
         to_pin: A reminder to update the expected results (the pins file), or "".
         schedule: The name of the schedule, if the run had only selected scenarios.
+        link: The address of the run's report, or "".
 
     """
 
@@ -65,6 +66,7 @@ class NightlyRun:
     to_pin: str = ""
     schedule: str = ""
     scenarios: tuple[ScenarioStatus, ...] = ()
+    link: str = ""
 
     @property
     def title(self) -> str:
@@ -76,11 +78,12 @@ class NightlyRun:
 
     @property
     def text(self) -> str:
-        """The notification body: the title, reasons, remarks and statistics, one per line."""
+        """The notification body: the title, link, reasons, remarks and statistics, one per line."""
         counts = ", ".join(f"{number} {verdict}" for verdict, number in self.counts.items() if number)
         duration = text.format_duration(self.finished - self.started)
         lines = [
             self.title,
+            *([self.link] if self.link else []),  # early, so that it survives truncation
             *([self.to_pin] if self.to_pin and self.reasons else []),
             *(f"- {reason}" for reason in self.reasons),
             *self.remarks,

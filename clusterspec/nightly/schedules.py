@@ -1,6 +1,7 @@
 """Configures schedules: frequent runs of selected scenarios (`--scenario`) in addition to the nightly run.
 
-Each schedule has a name, and a subfolder of the saved runs with its own history, lock and state file.
+Each schedule has a name, and a subfolder of the saved runs with its own runs, lock and state file. Its results are
+part of the cluster's one history.
 """
 
 import re
@@ -12,7 +13,7 @@ from clusterspec.core import paths, suites
 from clusterspec.core.suites import Suite
 from clusterspec.nightly.configuration import NightlyConfig
 from clusterspec.nightly.profiles import PROFILES
-from clusterspec.reports.record import archive
+from clusterspec.reports.record import archive, store
 from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.nightly import Budgets
 from clusterspec.target.inventory.problem import UserError
@@ -56,13 +57,15 @@ def configure(
 
 def get_folder(out: Path, name: str) -> Path:
     """Return the folder of a schedule's runs."""
-    return out / "schedules" / name
+    return out / store.SCHEDULES / name
 
 
 def check_name(name: str) -> str:
     """Validate and return the name of a schedule. Raises ``UserError``."""
     if name in PROFILES:
         raise UserError(f"{name} is the name of a profile", "choose another --name")
+    if name == "runs":
+        raise UserError("runs is the name of the folder with the published runs", "choose another --name")
     if not _SCHEDULE_NAME.fullmatch(name):
         raise UserError(
             f"{name!r} is not a valid name for a schedule",

@@ -156,7 +156,9 @@ def _merge_runs(
     except store.UnreadableRun as problem:
         return evaluate_unsaved_run([*errors, text.ensure_full_stop(str(problem))])
     _remove_old_shards(config, coordinator)
-    return evaluate_saved_run(merged, errors, profile_selection, needs_pins=config.own_pins is None)
+    return evaluate_saved_run(
+        merged, errors, profile_selection, needs_pins=config.own_pins is None, out=config.out
+    )
 
 
 def _build_selection(config: NightlyConfig, shard: Shard) -> tuple[str, ...]:

@@ -14,7 +14,7 @@ from clusterspec.core import text
 from clusterspec.core.state import atomic
 from clusterspec.reports import publish
 from clusterspec.reports.pages import unfinished
-from clusterspec.reports.record import store
+from clusterspec.reports.record import history, store
 from clusterspec.reports.record.model import Run
 from clusterspec.reports.record.past import PastRun
 from clusterspec.reports.record.recorder import Recorder
@@ -46,10 +46,8 @@ class LivePage:
 
     def start(self) -> None:
         """Replace the previous run's report files and start the background thread."""
-        earlier = self._recorder.refresh_all_but_the_page().changes.runs
-        self._previous_run = next(
-            (past for past in reversed(earlier) if past.finished and self._has_page(past)), None
-        )
+        earlier = self._recorder.refresh_all_but_the_page().before.runs
+        self._previous_run = next((past for past in earlier if past.finished and self._has_page(past)), None)
         self.write()
         self._thread.start()
 
@@ -90,7 +88,11 @@ class LivePage:
     def _write_copies(self, page: bytes) -> None:
         folder = self._recorder.folder
         for destination in publish.list_destinations(self._recorder.out, folder):
-            relinked = page if destination == folder else page.replace(b'<a href="../', b'<a href="runs/')
+            relinked = (
+                page
+                if destination == folder
+                else publish.relocate_to_top(destination, folder.name, publish.PAGE, page)
+            )
             atomic.write(destination / publish.PAGE, relinked)
 
     def _remove(self) -> None:
@@ -100,7 +102,7 @@ class LivePage:
                 (destination / publish.PAGE).unlink()
 
     def _has_page(self, run: PastRun) -> bool:
-        return (self._recorder.folder.with_name(run.id) / publish.PAGE).is_file()
+        return (history.locate_run(self._recorder.out, run) / publish.PAGE).is_file()
 
     def _keep_current(self) -> None:
         pause = unfinished.REFRESH_SECONDS

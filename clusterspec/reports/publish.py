@@ -11,13 +11,11 @@ from clusterspec.core import text
 from clusterspec.core.redaction.redactor import Redactor, SecretFound
 from clusterspec.core.state import atomic
 from clusterspec.reports.evaluation import changes
-from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, evaluate_run
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, evaluate_run, evaluate_scenario
 from clusterspec.reports.exports import junit, results
-from clusterspec.reports.pages import html, specification, status
-from clusterspec.reports.record import attachments, codec, store
-from clusterspec.reports.record.history import History, load_with_objects, query_index
+from clusterspec.reports.pages import html, links, specification, status
+from clusterspec.reports.record import archive, attachments, codec, history, store
 from clusterspec.reports.record.model import Run, Scenario
-from clusterspec.reports.record.past import PastRun
 
 Renderer = Callable[[Run, RunEvaluation, Path, Redactor], str]
 
@@ -25,6 +23,8 @@ PAGE = "index.html"
 _OBSOLETE_FILE = "cucumber.json"
 """A file that earlier releases wrote. It is deleted so that it is not mistaken for this run's result."""
 PYTEST_PAGE = html.PYTEST_PAGE
+STATE_DOCUMENTS = (PAGE, status.PAGE, status.BADGE)
+"""The documents that show the state of the whole cluster, which a schedule's run changes too."""
 DOCUMENTS: dict[str, Renderer] = {
     PAGE: html.render,
     store.RESULTS_FILE: results.render,
@@ -54,7 +54,7 @@ def write_reports(
     Returns error messages for files that could not be written, and the run's evaluation. An older version of such a
     file is deleted so that it is not mistaken for this run's. The page is replaced with one that gives the reason.
     """
-    evaluation = evaluate_run(run, load_past_runs(out, run))
+    evaluation = evaluate_with_history(out, run)
     _, *copies = destinations = list_destinations(out, folder)
     problems: list[str] = []
     if copies:
@@ -66,12 +66,8 @@ def write_reports(
         try:
             document = render(run, evaluation, folder, redactor).encode("utf-8", "backslashreplace")
             store.write(folder / name, document, redactor, lambda: _find_leak_sources(run, folder, redactor))
-            if name == PAGE:
-                # The pytest-html page stays in the run's folder, next to the evidence that it links to.
-                link, relocated_link = f'href="{PYTEST_PAGE}"', f'href="runs/{folder.name}/{PYTEST_PAGE}"'
-                document = document.replace(link.encode(), relocated_link.encode())
             for destination in copies:
-                atomic.write(destination / name, document)
+                atomic.write(destination / name, relocate_to_top(out, folder.name, name, document))
         except Exception as problem:  # noqa: BLE001 - one broken document must not prevent the others
             problems.append(redactor.text(_describe_error(name, problem)))
             for destination in destinations:
@@ -79,7 +75,58 @@ def write_reports(
                     (destination / name).unlink(missing_ok=True)
                     if name == PAGE:
                         store.write(destination / name, _error_page(run, problems[-1]), redactor, list)
+    if with_page:
+        _write_missing_pages(out, evaluation)
+        if copies and run.finished and (main := store.get_main_folder(out)) != out:
+            _update_main_folder(main, run, evaluation, redactor)
     return tuple(dict.fromkeys(problems)), evaluation
+
+
+def get_location(out: Path) -> str:
+    """Return the path of a folder of runs relative to the main one: "." or "schedules/NAME"."""
+    return out.relative_to(store.get_main_folder(out)).as_posix()
+
+
+def relocate_to_top(out: Path, run_id: str, name: str, document: bytes) -> bytes:
+    """Return a document of a run with the links that it needs in ``out``."""
+    location = get_location(out)
+    return (
+        links.relocate(document, f"{location}/runs/{run_id}", location)
+        if name.endswith(".html")
+        else document
+    )
+
+
+def list_linked_files(folder: Path) -> list[str]:
+    """Return the files of a run that its pages may link to, relative to its folder. The page itself comes last."""
+    evidence = (file.relative_to(folder).as_posix() for file in sorted(folder.glob("evidence/*/*")))
+    documents = (name for name in (PYTEST_PAGE, *reversed(DOCUMENTS)) if (folder / name).is_file())
+    return [*filter(attachments.is_inert, evidence), *documents]
+
+
+def _write_missing_pages(out: Path, evaluation: RunEvaluation) -> None:
+    """Give each run that the report may link to a page. Imported runs and those of earlier releases may lack one."""
+    runs = f"{out}/runs"
+    for past in (*evaluation.later, *evaluation.before.runs):
+        if not store.get_mtime(f"{runs}/{past.folder.removeprefix('../')}/{PAGE}"):
+            with contextlib.suppress(OSError, store.UnreadableRun):
+                archive.write_short_page(history.locate_run(out, past))
+
+
+def _update_main_folder(main: Path, scheduled: Run, evaluation: RunEvaluation, redactor: Redactor) -> None:
+    """Show the result of a schedule's run on the pages at the top of the main folder."""
+    with contextlib.suppress(OSError, store.UnreadableRun, SecretFound):
+        if (folder := store.find_newest(main)) is None:
+            return
+        run = store.load(folder)
+        newest = evaluate_with_history(main, run)
+        tables = (evaluation.before, results.get_table(scheduled, evaluation))
+        # The report is large, and changes little while nothing is red. An unfinished run writes its own.
+        needs_page = run.finished and any(table.red for table in tables)
+        for name in STATE_DOCUMENTS if needs_page else STATE_DOCUMENTS[1:]:
+            document = DOCUMENTS[name](run, newest, folder, redactor).encode("utf-8", "backslashreplace")
+            if not store.has_newer(main, run.id):
+                store.write(main / name, relocate_to_top(main, run.id, name, document), redactor, list)
 
 
 def list_destinations(out: Path, folder: Path) -> list[Path]:
@@ -87,18 +134,17 @@ def list_destinations(out: Path, folder: Path) -> list[Path]:
     return [folder] if out == folder or store.has_newer(out, folder.name) else [folder, out]
 
 
-def load_past_runs(out: Path, run: Run) -> list[PastRun]:
-    """Return earlier runs of the same cluster and target, newest first, except runs with injected faults."""
-
-    def list_earlier(index: History) -> list[PastRun]:
-        runs = index.runs(run.cluster, run.target, before=run.id)
-        return [past_run for past_run in runs if past_run.verdicts and past_run.is_comparable(run.selection)]
-
-    runs = query_index(out, list_earlier, before=run.id)
-    last_passed_run = changes.find_last_passing_run(runs)
-    return [
-        load_with_objects(out, past_run) if past_run is last_passed_run else past_run for past_run in runs
+def evaluate_with_history(out: Path, run: Run) -> RunEvaluation:
+    """Evaluate a run against the other runs of its cluster. Only the newest run of ``out`` sees later ones."""
+    runs = history.load_cluster_runs(out, run)
+    earlier = [past for past in runs if past.id < run.id]
+    later = [] if store.has_newer(out, run.id) else [past for past in runs if past.id > run.id]
+    verdicts = {scenario.id: evaluate_scenario(scenario).verdict for scenario in run.scenarios}
+    baseline = changes.find_last_green_run(earlier, verdicts)
+    earlier = [
+        history.load_with_objects(out, past) if past is baseline and run.objects else past for past in earlier
     ]
+    return evaluate_run(run, earlier, later)
 
 
 def remove_leaks(folder: Path, run: Run, redactor: Redactor) -> Iterable[str]:

@@ -24,6 +24,8 @@ JournalEntry = Mapping[str, Any]
 _PRIVATE_FOLDER_MODE = 0o700
 FORMAT = Format("journal of a rebuild")
 """The format version is stored in the first entry."""
+AGREEMENT_FILE = "agreement.json"
+"""The confirmed plan, which has the identity of the cluster that it destroys."""
 COMPLETE_ENTRY = "complete"
 UNDONE_ENTRY = "undone"
 """The entry that marks a completed phase for repetition."""
@@ -158,6 +160,21 @@ def find_unconverged(cluster: str) -> Journal | None:
     """Return the rebuild that destroyed the cluster, if the new cluster's nodes are not all ready yet."""
     interrupted = find_unfinished(cluster)
     return None if interrupted is None or interrupted.done("converge") else interrupted
+
+
+def list_predecessors(identity: str) -> tuple[str, ...]:
+    """Return the identities that a cluster had before its confirmed rebuilds, newest first.
+
+    All journals are searched, because `clusterspec check` knows a cluster by the name of its context.
+    """
+    chain = [identity]
+    # The history of a run is not worth an error. The rebuild itself reports an unreadable journal.
+    with contextlib.suppress(OSError, ValueError, LookupError, UserError):
+        for journal in sorted(Journal.all(""), key=lambda journal: journal.folder.name, reverse=True):
+            plan = journal.folder / AGREEMENT_FILE
+            if (journal.last("built") or {}).get("identity") == chain[-1] and plan.exists():
+                chain.append(json.loads(plan.read_bytes())["identity"])
+    return tuple(name for name in dict.fromkeys(chain) if name != identity)
 
 
 def read_last_server_url(cluster: str) -> str:

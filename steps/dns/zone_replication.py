@@ -4,7 +4,8 @@ The last steps create a path MTU black hole, in which large packets are dropped 
 probing lets a transfer complete.
 """
 
-from collections.abc import Callable, Iterable
+from collections.abc import Callable, Generator, Iterable
+from contextlib import contextmanager
 
 from pytest_bdd import given, parsers, scenarios, then, when
 
@@ -30,7 +31,7 @@ from clusterspec.journeys.shared.names import (
     request_axfr,
 )
 from clusterspec.journeys.shared.record import Recorder
-from clusterspec.journeys.wiring import InjectFault, KillPod, ScratchZone, Wait
+from clusterspec.journeys.wiring import Attach, InjectFault, KillPod, ScratchZone, Wait
 from clusterspec.probes.nameservers import dns, powerdns, zone
 from clusterspec.probes.nameservers.dns import Answer
 from clusterspec.probes.nameservers.serials import InStep
@@ -56,26 +57,49 @@ DNS_PORT = 53
 
 
 @when(parsers.parse("{client} requests an AXFR from the DNS VIP"), target_fixture="axfr")
-def axfr_from_primary(vantage_of: VantageOf, names: NameServers, record: Recorder, client: str) -> Axfr:
+def axfr_from_primary(
+    vantage_of: VantageOf, names: NameServers, record: Recorder, attach: Attach, client: str
+) -> Axfr:
     axfr = request_axfr(vantage_of(client), names.primary, names.domain)
     record(f"an AXFR of {names.domain} from the primary", axfr.outcome, axfr.vantage)
+    if isinstance(axfr.outcome, Transferred):
+        attach("the transferred records", "\n".join(map(str, sorted(axfr.outcome.records))))
     return axfr
 
 
 @then("the AXFR contains exactly the records in PowerDNS")
 def axfr_is_the_zone(
-    eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: NameServers
+    eventually: Wait, axfr: Axfr, in_powerdns: Callable[[], Vantage], names: NameServers, attach: Attach
 ) -> None:
-    with blaming(TRANSFER_INCOMPLETE, subjects.host_ref(names.primary)):
+    with blaming(TRANSFER_INCOMPLETE, subjects.host_ref(names.primary)), _showing_difference(attach) as keep:
         assert isinstance(axfr.outcome, Transferred), f"the AXFR from the DNS VIP failed: {axfr.outcome}"
         # The zone may change between the AXFR and the database query, so repeat both until they match.
         eventually(
-            lambda: _compare_with_database(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns()),
+            lambda: keep(
+                _compare_with_database(request_axfr(axfr.vantage, axfr.server, axfr.zone), in_powerdns())
+            ),
             lambda difference: isinstance(difference, Difference) and not difference,
             expected=f"an AXFR of {names.domain} returns the records in PowerDNS",
             timeouts="record_written",
             vantage=axfr.vantage.name,
         )
+
+
+@contextmanager
+def _showing_difference(attach: Attach) -> Generator[Callable[[Difference | str], Difference | str]]:
+    """Yield a function that each comparison passes through, and attach all records that differ in the last one."""
+    last: Difference | str = ""
+
+    def keep(comparison: Difference | str) -> Difference | str:
+        nonlocal last
+        last = comparison
+        return comparison
+
+    try:
+        yield keep
+    finally:
+        if isinstance(last, Difference) and last:
+            attach("the differing records (- missing, + extra, ~ different)", last.format(limit=None))
 
 
 def _compare_with_database(axfr: Axfr, pod: Vantage) -> Difference | str:
@@ -101,11 +125,12 @@ def vps_serves_every_record(
     zone_records: ZoneRecords,
     within_refresh: Timeouts,
     timeouts: TimeoutsByName,
+    attach: Attach,
 ) -> None:
     # The zone may change during the comparison, so give the VPS time to catch up.
-    with blaming(ZONE_NOT_TRANSFERRED, names.zone):
+    with blaming(ZONE_NOT_TRANSFERRED, names.zone), _showing_difference(attach) as keep:
         eventually(
-            lambda: _compare_with_vps(zone_records(), names),
+            lambda: keep(_compare_with_vps(zone_records(), names)),
             lambda difference: not difference,
             expected="the VPS serves every record in PowerDNS",
             timeouts=Timeouts(within=within_refresh.within + timeouts["record_written"].within),

@@ -19,12 +19,11 @@ from clusterspec.core.state.formats import Format
 from clusterspec.target.consent import OPTION, PLAN_OPTION
 from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.problem import Refusal, UserError, reject_unreadable_files
-from clusterspec.target.rebuild_journal import Journal
+from clusterspec.target.rebuild_journal import AGREEMENT_FILE, Journal
 
 FORMAT = Format("agreement", indented=True)
 ObstacleFinder = Callable[[Path], Sequence[str]]
 """Finds problems in a checkout's files that would make its rebuild fail."""
-_FILE = "agreement.json"
 HEADINGS = {
     "destroy": "the destroy:",
     "needs": "dependencies of the rebuild and their locations:",
@@ -177,15 +176,17 @@ def _plan_layers(site: RebuildContext, journal: Journal) -> tuple[dict[str, Any]
 
 def save_agreement(journal: Journal, content: Mapping[str, Any]) -> RebuildPlan:
     """Store an agreement, in place of any that the journal has."""
-    data = FORMAT.write(journal.folder / _FILE, content)
+    data = FORMAT.write(journal.folder / AGREEMENT_FILE, content)
     journal.write("planned")
     return RebuildPlan(hashlib.sha256(data).hexdigest(), content)
 
 
 def load_agreement(journal: Journal) -> RebuildPlan:
     """Return the agreement of a rebuild that has begun."""
-    data = (journal.folder / _FILE).read_bytes()
-    return RebuildPlan(hashlib.sha256(data).hexdigest(), _parse_content(journal.folder / _FILE, data))
+    data = (journal.folder / AGREEMENT_FILE).read_bytes()
+    return RebuildPlan(
+        hashlib.sha256(data).hexdigest(), _parse_content(journal.folder / AGREEMENT_FILE, data)
+    )
 
 
 def _parse_content(file: Path, data: bytes) -> Mapping[str, Any]:
@@ -201,7 +202,7 @@ def find(site: RebuildContext, digest: str) -> tuple[Journal, RebuildPlan]:
     `cluster.identity` may name the cluster that the plan destroys, or the replacement that its rebuild created.
     """
     for journal in reversed(Journal.all(site.name)):
-        file = journal.folder / _FILE
+        file = journal.folder / AGREEMENT_FILE
         data = file.read_bytes() if file.exists() else b""
         if data and hashlib.sha256(data).hexdigest() == digest:
             content = _parse_content(file, data)
@@ -227,7 +228,7 @@ def resolve_current_identity(inventory: ParsedInventory) -> str | None:
     """Return the cluster's current identity: the pinned identity, followed through all later rebuilds."""
     identity = inventory.cluster.identity
     for journal in Journal.all(inventory.cluster.name):
-        built, file = journal.last("built"), journal.folder / _FILE
+        built, file = journal.last("built"), journal.folder / AGREEMENT_FILE
         if built and file.exists():
             content = _parse_content(file, file.read_bytes())
             identity = built["identity"] if content["identity"] == identity else identity

@@ -8,7 +8,6 @@ from dataclasses import replace
 
 from clusterspec.check import health
 from clusterspec.check.health import Ref, Snapshot
-from clusterspec.check.health.logs.rules import ERROR_LOGGED
 from clusterspec.check.health.references.missing import KEY_NOT_FOUND
 from clusterspec.check.tracing import failed_step
 from clusterspec.check.tracing.failed_step import Failure
@@ -72,8 +71,7 @@ def convert_cause(snapshot: Snapshot, root_cause: health.Cause, hops: Sequence[L
         finding.message,
         finding.remediation,
         suspect=is_suspect,
-        # The timestamp shows whether one of clusterspec's negative tests provoked the error.
-        since=finding.since if is_suspect and finding.rule is ERROR_LOGGED else "",
+        since=finding.since,
         change=str(root_cause.change or ""),
         path=build_cause_path(snapshot, root_cause, hops),
         rule=finding.rule,

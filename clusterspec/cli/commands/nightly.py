@@ -79,7 +79,7 @@ def _add_scenario_options(parser: parsing.Parser) -> None:
         action="append",
         default=[],
         metavar="NAME",
-        help="run only this id, feature or category, apart from the nightly run and its history (repeatable)",
+        help="run only this id, feature or category, as a schedule beside the nightly run (repeatable)",
     )
 
 
@@ -104,6 +104,12 @@ def _add_run_options(parser: parsing.Parser) -> None:
         "--shard", metavar="I/N@NIGHT", help="run shard I of N; shard 0 merges the results and reports them"
     )
     parser.add_argument("--name", help="with --scenario: the name of the schedule (default: journeys)")
+    parser.add_argument(
+        "--pages",
+        type=parsing.parse_path,
+        metavar="FOLDER",
+        help="publish the reports here instead of in nightly.pages",
+    )
     parser.add_argument(
         "--every",
         type=_parse_interval,
@@ -165,6 +171,11 @@ def _add_install_options(parser: parsing.Parser) -> None:
         action="store_true",
         help="kubernetes: let the pods read every Secret, and exec into every pod",
     )
+    parser.add_argument(
+        "--serve-pages",
+        action="store_true",
+        help="kubernetes: serve the reports through the Service clusterspec-pages",
+    )
 
 
 def _parse_time(text: str) -> dt.time:
@@ -222,6 +233,8 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
             _default_inventory()
         original_inventory = load(file)
         inventory = with_fixed_context(original_inventory, args.context)
+        if args.pages:
+            inventory = replace(inventory, nightly=replace(inventory.nightly, pages=args.pages.absolute()))
         refuse_outside_its_lab(inventory)
         provider = providers.provider_for(inventory, providers.ProviderOptions())
         config = NightlyConfig(
@@ -251,7 +264,12 @@ def _run_nightly(args: argparse.Namespace) -> CommandResult:
 def _install_schedule(args: argparse.Namespace) -> CommandResult:
     extras.require("nightly")
     in_cluster = args.scheduler == "kubernetes"
-    kubernetes_options = {"--image": args.image, "--shards": args.shards, "--wide-rights": args.wide_rights}
+    kubernetes_options = {
+        "--image": args.image,
+        "--shards": args.shards,
+        "--wide-rights": args.wide_rights,
+        "--serve-pages": args.serve_pages,
+    }
     systemd_options = {"--name": args.name and not args.scenario}
     if invalid_options := [
         option for option, value in (systemd_options if in_cluster else kubernetes_options).items() if value
@@ -259,7 +277,9 @@ def _install_schedule(args: argparse.Namespace) -> CommandResult:
         raise Failure(f"{invalid_options[0]} needs --scheduler={'systemd' if in_cluster else 'kubernetes'}")
     plan = _build_plan(args)
     if in_cluster:
-        schedule = cronjob.CronJob(plan, args.image or "", args.shards or 0, args.wide_rights)
+        schedule = cronjob.CronJob(
+            plan, args.image or "", args.shards or 0, args.wide_rights, args.serve_pages
+        )
         schedule.check()
         steps = _apply_cronjob(schedule, args.context)
     else:

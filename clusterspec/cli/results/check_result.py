@@ -62,7 +62,7 @@ def evaluate_snapshot(
     return replace(
         run,
         kind=CHECK,
-        # A check is compared with earlier ones of the same target.
+        # Each target has its own retention, so frequent checks do not displace other runs.
         target="-".join(filter(None, (CHECK, "network" if asked else "", snapshot.namespace))),
         provider="existing",
         selection=HEALTH,

@@ -26,6 +26,7 @@ from clusterspec.reports.publish import PAGE
 from clusterspec.reports.record import store
 from clusterspec.reports.record.model import Conclusion, Fact, Run, Scenario
 from clusterspec.reports.record.recorder import Recorder
+from clusterspec.target import rebuild_journal
 from clusterspec.target.private_ca import trust_ca
 from clusterspec.target.secret import notify_of_secrets
 from clusterspec.verify import changes
@@ -186,14 +187,16 @@ class ClusterCheck:
         `asked` holds the results of the website and alert checks, and `version` is the Kubernetes version. `facts` are
         additional values for the run record.
         """
+        identity = str(
+            get_mapping(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
+        )
         run = Run(
             store.new_run_id(),
             self.access.cluster_name,
             "",
             self._started,
-            identity=str(
-                get_mapping(snapshot.get(Ref("Namespace", "", "kube-system")), "metadata").get("uid", "")
-            ),
+            identity=identity,
+            predecessors=rebuild_journal.list_predecessors(identity),
             command=format_command_line(self._args),
             facts=facts or {},
             versions={"kubernetes": version} if version else {},

@@ -8,6 +8,7 @@ from typing import Any
 from clusterspec.core import text
 from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.reports.evaluation import changes, findings
+from clusterspec.reports.evaluation.states import build_table
 from clusterspec.reports.pages import fleet
 from clusterspec.reports.record import archive, gitignore, history, store
 from clusterspec.reports.record.model import RED, Incident
@@ -39,7 +40,7 @@ def import_runs(out: Path, places: Sequence[Path]) -> tuple[str, list[str], list
 
 def list_changed_objects(out: Path, then: PastRun, now: PastRun) -> list[str] | None:
     """List the changed objects with their fields and commits, or None unless both runs have a fingerprint."""
-    before, after = (fingerprints.load_run_fingerprint(store.run_folder(out, run.id)) for run in (then, now))
+    before, after = (fingerprints.load_run_fingerprint(history.locate_run(out, run)) for run in (then, now))
     if before is None or after is None or before.cluster != after.cluster:
         return None
     checkout = fingerprints.Checkout(Path())
@@ -56,31 +57,24 @@ def list_changed_objects(out: Path, then: PastRun, now: PastRun) -> list[str] | 
 def select_runs(
     out: Path, cluster: str | None, earlier: str | None, later: str | None
 ) -> tuple[PastRun, PastRun]:
-    """Select two runs by id or date. Raises NoAnswer.
+    """Select two runs by id or date, each with the newest result that every scenario had then. Raises NoAnswer.
 
     The later run defaults to the newest. The earlier defaults to the last green run, or else the previous run.
     """
-    runs = _list_target_runs(out, cluster)
+    runs = _list_cluster_runs(out, cluster)
     later_run = _find_run(later, runs) if later else runs[0]
-    comparable_runs = [
-        run
-        for run in runs
-        if run.id < later_run.id and run.finished and run.is_comparable(later_run.selection)
-    ]
-    green_runs = [run for run in comparable_runs if run.green]
-    earlier_run = _find_run(earlier, runs) if earlier else next(iter((*green_runs, *comparable_runs)), None)
-    if earlier_run is None:
-        raise NoAnswer(_explain_missing_baseline(later_run, [run for run in runs if run.id < later_run.id]))
-    return history.load_with_objects(out, earlier_run), history.load_with_objects(out, later_run)
-
-
-def _explain_missing_baseline(later_run: PastRun, earlier_runs: Sequence[PastRun]) -> str:
-    if not earlier_runs:
-        return f"There is no run before {later_run.id}, so there is nothing to compare it with."
-    finished = [run for run in earlier_runs if run.finished]
-    nearest = next((run for run in finished if run.green), (finished or earlier_runs)[0])
-    reason = "ran the same selection of scenarios" if finished else "has finished"
-    return f"No run before {later_run.id} {reason}: name the run to compare with, such as {nearest.id}."
+    previous_runs = [run for run in runs if run.id < later_run.id]
+    if earlier:
+        earlier_run = _find_run(earlier, runs)
+    elif previous_runs:
+        earlier_run = changes.find_last_green_run(previous_runs, later_run.verdicts) or previous_runs[0]
+    else:
+        raise NoAnswer(f"There is no run before {later_run.id}, so there is nothing to compare it with.")
+    then, now = (
+        history.load_with_objects(out, build_table([run for run in runs if run.id <= last.id]).as_run())
+        for last in (earlier_run, later_run)
+    )
+    return then, now
 
 
 def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None) -> dict[str, object]:
@@ -91,10 +85,10 @@ def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None)
         "now": now.id,
         "broke": [{"id": scenario, "cause": now.causes.get(scenario) or None} for scenario in broke],
         "recovered": list(changes.find_flipped(then.verdicts, now.verdicts, green=True)),
-        "new": [scenario for scenario in now.verdicts if scenario not in then.verdicts],
+        "new": [scenario for scenario in now.verdicts if not then.has_in_specification(scenario)],
         "removed": [scenario for scenario in then.verdicts if scenario not in now.verdicts],
-        "versions": list(changes.diff_values(then.versions, now.versions)),
-        "inventory": list(changes.diff_values(then.settings, now.settings)),
+        "versions": list(changes.diff_versions(then, now)),
+        "inventory": list(changes.diff_settings(then, now)),
         "cluster": list(changes.diff_objects(then.objects, now.objects) if objects is None else objects),
         "findings": findings.encode_comparison(changes.compare_run_findings(then, now)),
     }
@@ -102,7 +96,7 @@ def diff_runs(then: PastRun, now: PastRun, objects: Sequence[str] | None = None)
 
 def write_fleet(out: Path, incidents: Mapping[str, Incident]) -> Path:
     """Write the page of all clusters; return its path."""
-    page = history.query_index(out, lambda index: fleet.render(out, index, incidents))
+    page = fleet.render(out, history.list_clusters(out), incidents)
     gitignore.create_ignored_folder(out)
     store.write(out / fleet.PAGE, page, Redactor(), list)
     return out / fleet.PAGE
@@ -116,28 +110,21 @@ def load_scenario_history(
     `words` is the id or part of the title. If the scenario never failed, the results of its newest run are returned.
     Raises ``NoAnswer``.
     """
-    runs = _list_target_runs(out, cluster)
+    runs = _list_cluster_runs(out, cluster)
     titles = {name: title for run in reversed(runs) for name, title in run.names.items()}
     scenario = _resolve_scenario(words, titles)
     runs_with_scenario = [run for run in runs if scenario in run.verdicts]
     last_red_run = next(
         (run for run in runs_with_scenario if run.verdicts[scenario] in RED), runs_with_scenario[0]
     )
-    return scenario, runs, history.load_results(out / "runs" / last_red_run.id)
+    return scenario, runs, history.load_results(history.locate_run(out, last_red_run))
 
 
-def _list_target_runs(out: Path, cluster: str | None) -> list[PastRun]:
-    """Return the runs of the named or most recently tested cluster, newest first, except fault injections."""
-
-    def query(index: history.History) -> list[PastRun]:
-        for latest in index.latest():
-            runs = [run for run in index.runs(latest.cluster, latest.target) if run.verdicts]
-            if runs and cluster in {None, latest.cluster}:
-                return [run for run in runs if not run.faults]
-        return []
-
-    if runs := history.query_index(out, query):
-        return runs
+def _list_cluster_runs(out: Path, cluster: str | None) -> list[PastRun]:
+    """Return the history of the most recently tested cluster, or of the latest with this name, newest first."""
+    for runs in history.list_clusters(out):
+        if cluster is None or any(run.cluster == cluster for run in runs):
+            return runs
     where = f" of the cluster {cluster}" if cluster else ""
     raise NoAnswer(f"{out} has no run{where}.")
 

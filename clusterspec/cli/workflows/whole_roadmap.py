@@ -4,7 +4,9 @@ The page shows the newest scenario results for each item of `cluster.roadmap`.
 """
 
 import json
+import os
 from collections.abc import Iterator, Sequence
+from dataclasses import replace
 from pathlib import Path
 
 from clusterspec.cli.output import CommandResult, Failure
@@ -53,7 +55,10 @@ def _load_sources(out: Path, extra_folders: Sequence[Path]) -> Iterator[SourceRu
     for folder in sorted(dict.fromkeys(folders), key=lambda path: path.name, reverse=True):
         run = store.load(folder)
         if not run.faults and run.kind != CHECK:
-            yield _build_source(run, folder)
+            page = folder / "index.html"
+            yield replace(
+                _build_source(run, folder), page=os.path.relpath(page, out) if page.is_file() else ""
+            )
 
 
 def _find_run_folders(root: Path) -> list[Path]:

@@ -9,6 +9,8 @@ from collections.abc import Iterable, Iterator
 from clusterspec.core.findings.finding import Evidence
 
 _EXCERPT = re.compile(r"(?s)excerpt from (.+?): (.+)")
+CHANGE_PREFIX = "just before: "
+"""Begins the evidence about a change that was made shortly before a failure."""
 _NOTE = "note"
 _PROVIDERS = "relies on"
 
@@ -33,6 +35,13 @@ def make_note(sentence: str) -> Evidence:
 def read_notes(evidence: Iterable[str]) -> list[str]:
     """Return the sentences of the notes."""
     return _read_texts(evidence, _NOTE)
+
+
+def read_change(evidence: Iterable[str]) -> str:
+    """Return the change that was made shortly before the failure, or ""."""
+    return next(
+        (quote.removeprefix(CHANGE_PREFIX) for quote in evidence if quote.startswith(CHANGE_PREFIX)), ""
+    )
 
 
 def quote_providers(providers: Iterable[str]) -> list[Evidence]:

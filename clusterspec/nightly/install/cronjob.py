@@ -13,7 +13,7 @@ import yaml
 from clusterspec.core import paths
 from clusterspec.nightly import schedules
 from clusterspec.nightly.install import intervals, names, pod
-from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, InstallPlan
+from clusterspec.nightly.install.plan import FIRST_HEARTBEAT_FLAG, STATE_DIR, InstallPlan
 from clusterspec.reports import rbac
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.inventory.write import flatten_inventory
@@ -21,6 +21,10 @@ from clusterspec.target.inventory.write import flatten_inventory
 NAMESPACE = "clusterspec"
 CREDENTIALS_SECRET = "clusterspec-credentials"  # noqa: S105 - the name of the Secret, not a password
 MAX_SHARDS = 20
+NIGHTLY_NAME = "clusterspec-nightly"
+"""The name of the nightly run's CronJob, and of its PVC."""
+OPEN_PAGES_COMMAND = f"kubectl --namespace={NAMESPACE} port-forward service/clusterspec-pages 8080:80"
+PAGES_OPTION = f"--pages={STATE_DIR / 'pages'}"
 Manifest = dict[str, Any]
 _PER_SCHEDULE_VOLUMES = {
     "runs": ("persistentVolumeClaim", "claimName"),
@@ -37,6 +41,8 @@ class CronJob:
     Attributes:
         shards: The number of pods that share the scenarios, besides one that merges results; 0 for a single pod.
         wide: Whether to grant RBAC roles that are equivalent to root access (`--wide-rights`).
+        serves_pages: Whether a web server serves the reports (`--serve-pages`). A schedule then shares the nightly
+            run's volume and server.
 
     """
 
@@ -44,6 +50,7 @@ class CronJob:
     image: str
     shards: int = 0
     wide: bool = False
+    serves_pages: bool = False
 
     def check(self) -> None:
         """Raise ``UserError`` for the first setting with which the nightly runs could never pass."""
@@ -100,13 +107,27 @@ class CronJob:
         return [
             *roles,
             *(load_privileged_rbac() if self.wide else []),
-            _set_namespace(pvc),
+            *([] if self.shares_volume else [_set_namespace(pvc)]),
             _build_config_map("clusterspec-client", client_files),
             _build_config_map(names.get_object_name(self.plan, "clusterspec-inventory"), files),
         ]
 
-    def list_obsolete_bindings(self) -> list[Manifest]:
-        """Return the unneeded role bindings that an installation with other options may have left behind."""
+    @property
+    def shares_volume(self) -> bool:
+        """Whether this is a schedule that saves its runs in the nightly run's volume."""
+        return self.serves_pages and bool(self.plan.schedule)
+
+    def build_server(self) -> list[Manifest]:
+        """Return the objects that serve the reports, if this installation has its own."""
+        if not self.serves_pages or self.shares_volume:
+            return []
+        manifests = _load_server()
+        if self.shards:  # the volume is ReadWriteMany
+            del manifests[-1]["spec"]["template"]["spec"]["affinity"]
+        return manifests
+
+    def list_obsolete_objects(self) -> list[Manifest]:
+        """Return the role bindings and the web server that an installation with other options may have left behind."""
         if self.plan.schedule:  # the nightly run has the same ServiceAccount, and may need the bindings
             return []
         required = self.build_prerequisites()
@@ -115,7 +136,7 @@ class CronJob:
             manifest
             for manifest in candidates
             if manifest["kind"].endswith("RoleBinding") and manifest not in required
-        ]
+        ] + ([] if self.serves_pages else _load_server()[::-1])
 
     def _build_roles(self, profile: str) -> list[Manifest]:
         permissions = rbac.get_profile_permissions(rbac.load_recorded_permissions(), profile)
@@ -140,9 +161,19 @@ class CronJob:
         (container,) = job["template"]["spec"]["containers"]
         shard = [f"--shard=$(JOB_COMPLETION_INDEX)/{self.shards}@$(NIGHT)"] if self.shards else []
         options = [option.replace("$", "$$") for option in plan.options]
+        options += [PAGES_OPTION] if self.serves_pages else []
+        if self.serves_pages and not self.shards:
+            (patch,) = _load_template("pages/same-node.yaml")
+            same_node = patch["spec"]["jobTemplate"]["spec"]["template"]
+            job["template"] |= {
+                "metadata": same_node["metadata"],
+                "spec": job["template"]["spec"] | same_node["spec"],
+            }
         container |= {"image": self.image, "args": [*_strip_shard_argument(container), *options, *shard]}
         for volume in job["template"]["spec"]["volumes"]:
-            if volume["name"] in _PER_SCHEDULE_VOLUMES:
+            if volume["name"] in _PER_SCHEDULE_VOLUMES and not (
+                volume["name"] == "runs" and self.shares_volume
+            ):
                 source, name_key = _PER_SCHEDULE_VOLUMES[volume["name"]]
                 volume[source][name_key] = names.get_object_name(plan, volume[source][name_key])
             if volume["name"] == "inventory":
@@ -172,8 +203,8 @@ class CronJob:
 
     def files(self) -> dict[str, str]:
         """Return the manifests by file name, for a Git repository. They contain no secrets."""
-        name = names.get_object_name(self.plan, "clusterspec-nightly")
-        manifests = [*self.build_prerequisites(), self.schedule()]
+        name = names.get_object_name(self.plan, NIGHTLY_NAME)
+        manifests = [*self.build_prerequisites(), *self.build_server(), self.schedule()]
         return {f"{name}.yaml": yaml.dump_all(manifests, Dumper=_BlockStyleDumper, sort_keys=False)}
 
     def by_hand(self) -> list[str]:
@@ -202,6 +233,11 @@ class CronJob:
 def load_privileged_rbac() -> list[Manifest]:
     """Return the root-equivalent RBAC manifests that the scenarios of the "conformance" profile need."""
     return _load_template("example/wide-rights.yaml")
+
+
+def _load_server() -> list[Manifest]:
+    """Return the NetworkPolicy, the Service and the Deployment, in this order."""
+    return _load_template("pages/server.yaml")
 
 
 def _load_template(name: str) -> list[Manifest]:

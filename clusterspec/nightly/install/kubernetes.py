@@ -14,7 +14,15 @@ from typing import Any
 from clusterspec.core import text
 from clusterspec.core.jsonobjects import get_list, get_mapping
 from clusterspec.nightly.install import names
-from clusterspec.nightly.install.cronjob import CREDENTIALS_SECRET, NAMESPACE, CronJob, Manifest
+from clusterspec.nightly.install.cronjob import (
+    CREDENTIALS_SECRET,
+    NAMESPACE,
+    NIGHTLY_NAME,
+    OPEN_PAGES_COMMAND,
+    PAGES_OPTION,
+    CronJob,
+    Manifest,
+)
 from clusterspec.nightly.install.plan import NoHeartbeat
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error, parse_json_object
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
@@ -48,6 +56,8 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
         CannotObserve: the API server does not respond.
 
     """
+    if cronjob.shares_volume:
+        _require_served_nightly_run(api)
     objects, values = cronjob.build_prerequisites(), cronjob.contents.read_secrets()
     name = names.get_object_name(cronjob.plan, CREDENTIALS_SECRET)
     secret: Manifest = {
@@ -71,7 +81,7 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
             "the volume", _get_object_path(manifest), optional=True
         ):
             _apply(api, manifest)
-    for manifest in cronjob.list_obsolete_bindings():
+    for manifest in cronjob.list_obsolete_objects():
         _remove(api, manifest)
     secret["data"] = {key: b64encode(value).decode() for key, value in values.items()}
     if existing_secret is None:
@@ -86,6 +96,10 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
     yield "waiting for a pod to send the first heartbeat"
     _wait_for_first_heartbeat(cronjob, api)
     yield cronjob.plan.proof
+    for manifest in cronjob.build_server():
+        _apply(api, manifest)
+    if cronjob.serves_pages:
+        yield f"after the first run, open http://localhost:8080/ while this command runs: {OPEN_PAGES_COMMAND}"
     manifest = cronjob.schedule()
     _apply(api, manifest)
     yield (
@@ -93,6 +107,20 @@ def install(cronjob: CronJob, api: Api) -> Iterator[str]:
         f"kubectl create job --namespace={NAMESPACE} --from=cronjob/{manifest['metadata']['name']} "
         f"first-{cronjob.plan.schedule or 'night'}"
     )
+
+
+def _require_served_nightly_run(api: Api) -> None:
+    """Without the pod affinity that comes with the server, the nightly run could not mount the shared volume."""
+    path = f"/apis/batch/v1/namespaces/{NAMESPACE}/cronjobs/{NIGHTLY_NAME}"
+    nightly = api.get("the nightly run", path, optional=True) or {}
+    containers = get_list(
+        get_mapping(nightly, "spec", "jobTemplate", "spec", "template", "spec"), "containers"
+    )
+    if not any(PAGES_OPTION in container.get("args", ()) for container in containers):
+        raise UserError(
+            "with --serve-pages, a schedule shares the volume and the web server of the nightly run, which has none",
+            "first install the nightly run with --serve-pages",
+        )
 
 
 def _wait_for_first_heartbeat(cronjob: CronJob, api: Api) -> None:
@@ -189,7 +217,8 @@ def _send(api: Api, method: str, path: str, body: Mapping[str, Any], content_typ
 def _get_collection_path(manifest: Manifest) -> str:
     version, namespace = manifest["apiVersion"], manifest["metadata"].get("namespace")
     namespace_path = f"/namespaces/{namespace}" if namespace else ""
-    return f"/{'apis' if '/' in version else 'api'}/{version}{namespace_path}/{manifest['kind'].lower()}s"
+    resource = "networkpolicies" if manifest["kind"] == "NetworkPolicy" else f"{manifest['kind'].lower()}s"
+    return f"/{'apis' if '/' in version else 'api'}/{version}{namespace_path}/{resource}"
 
 
 def _get_object_path(manifest: Manifest) -> str:

@@ -68,7 +68,9 @@ def build_contents(plan: InstallPlan) -> MountedFiles:
     """Build the pod's contents. Raises ``UserError`` if the inventory needs something unavailable in a pod."""
     inventory, settings = plan.inventory, plan.inventory.nightly
     if settings.pages:
-        raise UserError("a pod cannot write to nightly.pages", "use [nightly.bucket] instead")
+        raise UserError(
+            "a pod cannot write to nightly.pages", "remove it, and use --serve-pages or [nightly.bucket]"
+        )
     vantages = {name: vantage for name, vantage in inventory.vantages.items() if name != "workstation"}
     pod_inventory = dataclasses.replace(
         inventory,

@@ -24,6 +24,7 @@ from clusterspec.probes.browser.data_record import SOCKET, Alert, DataRecord, Wr
 from clusterspec.probes.browser.errors import BrowserError
 from clusterspec.probes.browser.page_observer import OBSERVER_SCRIPT
 from clusterspec.probes.browser.page_text import list_loaded_frames
+from clusterspec.probes.browser.urls import format_url
 from clusterspec.probes.browser.write_watcher import WriteWatcher, read_body
 from clusterspec.probes.web.error_text import extract_error_text, is_error_document
 
@@ -35,6 +36,7 @@ _BODY_REPORT = re.compile(r"clusterspec:body:(\S+) (.+)", re.DOTALL)
 _MAX_EVENTS, _MAX_QUOTED_EVENTS, _MAX_REMEMBERED_WRITES = 100, 3, 5
 _MAX_BODY_LENGTH, _MAX_LISTED_LENGTH, _MAX_QUOTE_LENGTH = 50_000, 2000, 200
 _MAX_ANSWER_SECONDS = 3.0
+_MAX_LOGGED_REQUESTS = 200
 _ERROR, _NOTICE, _MINOR, _SUCCESS = range(4)  # the values of `PageEvent.rank`, most important first
 
 
@@ -74,6 +76,16 @@ class PageEvent:
         return f"{self.subject} “{text}”" if (text := self.quote_text(limit)) else self.subject
 
 
+@dataclass(slots=True)
+class _LoggedRequest:
+    """A request for a page or for data. `outcome` is its status or error, or "" while there is none."""
+
+    method: str
+    url: str = field(repr=False)
+    time: float = field(default_factory=time.time)
+    outcome: str = ""
+
+
 class PageActivity:
     """The events of all pages and frames of one browser context.
 
@@ -94,6 +106,7 @@ class PageActivity:
         self._is_opening_side_tab = False
         self._context = context
         self._events: deque[PageEvent] = deque(maxlen=_MAX_EVENTS)
+        self._requests: dict[Request, _LoggedRequest] = {}
         self._traffic_at = self._relevant_since = self._first_acted_at = 0.0
         self._reported_bodies: deque[tuple[str, str]] = deque(maxlen=_MAX_REMEMBERED_WRITES)  # URL and text
         context.add_init_script(f"({OBSERVER_SCRIPT})()")
@@ -197,6 +210,14 @@ class PageActivity:
         )
         return sorted((*self._events, *others), key=lambda event: event.time)
 
+    def format_requests(self) -> str:
+        """Return the latest requests for pages and data, one per line and oldest first, with their ages."""
+        now = time.time()
+        return "\n".join(
+            f"{now - sent.time:5.1f} s ago: {sent.method} {format_url(sent.url)}: {sent.outcome or 'no response'}"
+            for sent in self._requests.values()
+        )
+
     def ignore_events_before(self, timestamp: float) -> None:
         """Stop quoting earlier events, such as the "Please log in" of a login that then succeeded."""
         self._relevant_since = max(self._relevant_since, timestamp)
@@ -279,11 +300,18 @@ class PageActivity:
         self._add_event(PageEvent(_MINOR, "the script error", error.error.message))
 
     def _on_request(self, request: Request) -> None:
-        if not self.is_aside(request):
-            self._on_traffic(request)
+        if self.is_aside(request):
+            return
+        self._on_traffic(request)
+        if request.resource_type in {"document", "xhr", "fetch"}:
+            self._requests[request] = _LoggedRequest(request.method, request.url)
+            if len(self._requests) > _MAX_LOGGED_REQUESTS:
+                del self._requests[next(iter(self._requests))]
 
     def _on_response(self, response: Response) -> None:
         request, status = response.request, response.status
+        if logged := self._requests.get(request):
+            logged.outcome = f"HTTP {status}"
         if request.resource_type not in {"document", "xhr", "fetch", "script"} or self.is_aside(request):
             return
         if status < HTTPStatus.BAD_REQUEST:
@@ -322,6 +350,8 @@ class PageActivity:
 
     def _on_request_failed(self, request: Request) -> None:
         failure = (request.failure or "").removeprefix("net::")
+        if (logged := self._requests.get(request)) and not logged.outcome:
+            logged.outcome = failure
         if (
             "ERR_ABORTED" in failure
             or request.resource_type not in {"xhr", "fetch"}

@@ -52,7 +52,10 @@ class Difference:
         return bool(self.missing or self.extra or self.different)
 
     def __str__(self) -> str:
-        """Return a diff: `-` is missing, `+` is extra, `~` has another value."""
+        return self.format(_MAX_LISTED)
+
+    def format(self, limit: int | None) -> str:
+        """Return a diff with up to `limit` lines of each kind: `-` is missing, `+` extra, `~` has another value."""
         if not self:
             return "no difference"
         counts = (
@@ -62,11 +65,12 @@ class Difference:
         )
         head = ", ".join(f"{count} {word}" for count, word in counts if count)
         lines = [
-            *_format_diff_lines("-", map(str, self.missing)),
-            *_format_diff_lines("+", map(str, self.extra)),
+            *_format_diff_lines("-", map(str, self.missing), limit),
+            *_format_diff_lines("+", map(str, self.extra), limit),
             *_format_diff_lines(
                 "~",
                 (f"{key}: expected {expected}; found {actual}" for key, expected, actual in self.different),
+                limit,
             ),
         ]
         return "\n".join([head, *lines])
@@ -145,10 +149,7 @@ def _format_values(records: list[Record]) -> str:
     return ", ".join(f"{record.data} (TTL {record.ttl})" for record in records)
 
 
-def _format_diff_lines(sign: str, lines: Iterable[str]) -> list[str]:
+def _format_diff_lines(sign: str, lines: Iterable[str], limit: int | None) -> list[str]:
     prefixed = [f"{sign} {line}" for line in lines]
-    return (
-        prefixed
-        if len(prefixed) <= _MAX_LISTED
-        else [*prefixed[:_MAX_LISTED], f"{sign} ... {len(prefixed) - _MAX_LISTED} more"]
-    )
+    listed = prefixed[:limit]
+    return listed if listed == prefixed else [*listed, f"{sign} ... {len(prefixed) - len(listed)} more"]

@@ -3,27 +3,34 @@
 Parameters named ``then`` belong to the earlier run, and those named ``now`` to the later run.
 """
 
-from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+import re
+from collections.abc import Collection, Mapping, Sequence
+from dataclasses import dataclass, field, replace
 
+from clusterspec.core import text
+from clusterspec.core.findings.excerpts import CHANGE_PREFIX
 from clusterspec.reports.evaluation.findings import FindingComparison, RunFinding, compare_runs
-from clusterspec.reports.record.model import RED, Run, Verdict
+from clusterspec.reports.evaluation.states import StateTable, speaks_for
+from clusterspec.reports.record.model import RED, Cause, Run, Scenario, Verdict
 from clusterspec.reports.record.past import PastRun
+
+_TIME_OF_CHANGE = re.compile(r" at (\d{4}-\d\d-\d\dT\d\d:\d\d:\d\dZ)$")
+"""The end of a change that was guessed from an object's timestamps, without an earlier run to compare with."""
 
 
 @dataclass(frozen=True, slots=True)
 class Changes:
-    """The differences between a run and its baseline, the last full run that passed.
+    """The differences between a run and the state of its cluster before it.
 
     Attributes:
-        since: The baseline run. If there is none, this is None and the fields that compare with it are empty.
-        broke: The ids of scenarios that passed in the baseline and are red now.
-        appeared: The ids of scenarios that the baseline did not have.
-        vanished: The names of scenarios that only the baseline has.
-        recovered: The ids of scenarios that were red in the immediately preceding run and pass now.
-        versions, settings, objects: The component versions, inventory keys and cluster objects that differ.
-        runs: All earlier runs, oldest first.
-        findings: The comparison of findings with the previous run that finished.
+        since: The last green run (`find_last_green_run`). Without one, the fields that compare with it are empty.
+        broke: The ids of scenarios that are red now, and have passed before.
+        appeared: The ids of scenarios that the specification did not have before.
+        vanished: The names of scenarios that it no longer has.
+        recovered: The ids of scenarios that were red and pass now.
+        versions, settings, objects: The component versions, inventory keys and cluster objects that differ from the
+            last green run.
+        findings: The comparison with the findings of each scenario's previous result.
 
     """
 
@@ -35,7 +42,6 @@ class Changes:
     versions: tuple[str, ...] = ()
     settings: tuple[str, ...] = ()
     objects: tuple[str, ...] = ()
-    runs: tuple[PastRun, ...] = field(default=())
     findings: FindingComparison[RunFinding] = field(default_factory=FindingComparison[RunFinding])
 
     @property
@@ -46,48 +52,100 @@ class Changes:
 
 
 def compare(
-    run: Run,
-    verdicts: Mapping[str, Verdict],
-    history: Sequence[PastRun],
-    current_findings: Sequence[RunFinding] = (),
+    run: Run, verdicts: Mapping[str, Verdict], before: StateTable, current_findings: Sequence[RunFinding] = ()
 ) -> Changes:
-    """Compare a run's verdicts (by scenario id) and findings with its history, newest first."""
-    runs = tuple(reversed(history))
-    recovered = find_flipped(history[0].verdicts, verdicts, green=True) if history else ()
-    baseline = find_last_passing_run(history)
-    previous = next((past for past in history if past.finished), None)
-    findings = (
-        compare_runs(previous.findings, current_findings, previous.verdicts, verdicts)
-        if previous
-        else FindingComparison[RunFinding]()
+    """Compare a run's verdicts (by scenario id) and findings with the earlier state."""
+    if not before.runs:
+        return Changes()
+    red = [name for name, verdict in verdicts.items() if verdict in RED]
+    previous = next(
+        (past for past in before.runs if past.target == run.target and past.unselected is not None), None
     )
-    if baseline is None:
-        return Changes(recovered=recovered, runs=runs, findings=findings)
-    return Changes(
+    known = {*verdicts, *run.unselected} if run.suites or not run.selection else before.states
+    changes = Changes(
+        broke=tuple(name for name in red if name in before.states and before.states[name].last_pass),
+        appeared=tuple(
+            name
+            for name in verdicts
+            if previous and name not in before.states and not previous.has_in_specification(name)
+        ),
+        vanished=tuple(
+            state.name
+            for name, state in before.states.items()
+            if name not in known and speaks_for(run.target, run.suites, state.runs[0])
+        ),
+        recovered=find_flipped(before.verdicts, verdicts, green=True),
+        findings=compare_runs(before.findings, current_findings, before.verdicts, verdicts),
+    )
+    if (baseline := find_last_green_run(before.runs, verdicts)) is None:
+        return changes
+    return replace(
+        changes,
         since=baseline,
-        broke=find_flipped(baseline.verdicts, verdicts, green=False),
-        appeared=tuple(name for name in verdicts if name not in baseline.verdicts),
-        vanished=()
-        if run.selection
-        else tuple(baseline.names[name] for name in baseline.verdicts if name not in verdicts),
-        recovered=recovered,
-        versions=diff_values(baseline.versions, run.versions),
-        # Runs of an earlier version of this suite did not record their inventory.
-        settings=diff_values(baseline.settings, run.settings) if baseline.settings else (),
-        objects=diff_objects(baseline.objects, run.objects),
-        runs=runs,
-        findings=findings,
+        versions=diff_versions(baseline, run),
+        settings=diff_settings(baseline, run),
+        # A rebuild changes every object.
+        objects=diff_objects(baseline.objects, run.objects)
+        if baseline.identities[:1] in {(), (run.identity,)}
+        else (),
     )
+
+
+def find_last_green_run(history: Sequence[PastRun], verdicts: Mapping[str, Verdict]) -> PastRun | None:
+    """Return the newest green run in which one of the red scenarios passed, or else any of these scenarios."""
+
+    def find(names: Collection[str]) -> PastRun | None:
+        green = (past for past in history if past.green and past.finished)
+        return next(
+            (past for past in green if any(past.verdicts.get(name) is Verdict.PASS for name in names)), None
+        )
+
+    return find([name for name, verdict in verdicts.items() if verdict in RED]) or find(verdicts)
+
+
+def drop_older_changes(scenario: Scenario, before: StateTable) -> Scenario:
+    """Return a scenario without the preceding changes after which it has passed."""
+    state = before.states.get(scenario.id)
+    if not (scenario.diagnosis and state and state.last_pass):
+        return scenario
+    passed_at = state.get_time(state.last_pass)
+
+    def is_older(change: str) -> bool:
+        match = _TIME_OF_CHANGE.search(change)
+        return match is not None and precedes(match[1], passed_at)
+
+    def drop(cause: Cause) -> Cause:
+        evidence = (
+            quote for quote in cause.evidence if not (quote.startswith(CHANGE_PREFIX) and is_older(quote))
+        )
+        return replace(cause, change="" if is_older(cause.change) else cause.change, evidence=tuple(evidence))
+
+    return replace(scenario, diagnosis=tuple(map(drop, scenario.diagnosis)))
+
+
+def precedes(changed_at: str, passed_at: str) -> bool:
+    """Whether a change is known to be older than a pass. Kubernetes stores whole seconds."""
+    change, last_pass = text.parse_utc_time(changed_at), text.parse_utc_time(passed_at)
+    return bool(change and last_pass and change < last_pass.replace(microsecond=0))
+
+
+def diff_versions(then: PastRun, now: Run | PastRun) -> tuple[str, ...]:
+    """The versions that differ. One that is missing counts only if both runs have read the same things."""
+    has_images = {any(name.startswith("image ") for name in run.versions) for run in (then, now)}
+    if then.target == now.target and len(has_images) == 1:
+        return diff_values(then.versions, now.versions)
+    common = then.versions.keys() & now.versions.keys()
+    return diff_values(*({name: run.versions[name] for name in common} for run in (then, now)))
+
+
+def diff_settings(then: PastRun, now: Run | PastRun) -> tuple[str, ...]:
+    """The inventory keys that differ; none for another inventory, or if a run did not record its inventory."""
+    return diff_values(then.settings, now.settings) if then.target == now.target and then.settings else ()
 
 
 def compare_run_findings(then: PastRun, now: PastRun) -> FindingComparison[RunFinding]:
     """Classify the findings of two runs as new, fixed or still present."""
     return compare_runs(then.findings, now.findings, then.verdicts, now.verdicts)
-
-
-def find_last_passing_run(history: Sequence[PastRun]) -> PastRun | None:
-    """The newest full run that was green; the history is newest first."""
-    return next((past for past in history if past.green and not past.selection), None)
 
 
 def find_flipped(then: Mapping[str, Verdict], now: Mapping[str, Verdict], *, green: bool) -> tuple[str, ...]:

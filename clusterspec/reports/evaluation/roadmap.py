@@ -4,8 +4,9 @@ The roadmap is a checklist of the platform's capabilities. Each item is called a
 test it.
 
 A line "holds" (is verified) only if it has at least one required scenario and every scenario that counts towards it
-passed. A failed scenario always counts. A pass against a canned response, which is a stub with a fixed reply,
-proves nothing. A scenario is "pinned to run" if the file of expected results requires it to run.
+passed. A failed scenario counts, unless its cause belongs to another product (`line_causes`). A pass against a canned
+response, which is a stub with a fixed reply, proves nothing. A scenario is "pinned to run" if the file of expected
+results requires it to run.
 """
 
 from collections import Counter
@@ -15,8 +16,10 @@ from enum import Enum
 from itertools import groupby
 from typing import Any
 
+from clusterspec.reports.evaluation.line_causes import LineCauses
 from clusterspec.reports.evaluation.pins import RUN
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult
+from clusterspec.reports.evaluation.states import ScenarioState, StateTable
 from clusterspec.reports.evaluation.substitutes import (
     Environment,
     EvidenceKind,
@@ -24,7 +27,8 @@ from clusterspec.reports.evaluation.substitutes import (
     count_bases,
     trace_line,
 )
-from clusterspec.reports.record.model import RoadmapLine, Roles, Run, Verdict
+from clusterspec.reports.record.model import RoadmapLine, Roles, Run, Scenario, Verdict
+from clusterspec.reports.record.past import PastProblem
 
 
 class State(Enum):
@@ -50,7 +54,8 @@ _VERDICT_STYLES = {
 _PROGRESS = {State.FAILS: 0, State.NOT_COVERED: 1, State.PLANNED: 2, State.HOLDS: 3}
 """Ranks a line's alternative scenario groups: the group whose lowest value is highest counts."""
 SHOWN_STATES = (State.HOLDS, State.FAILS, State.PLANNED, State.NOT_COVERED)
-LEFT_OUT = "not in this run"
+LEFT_OUT = "in no run"
+BLOCKED = "blocked"
 NOT_NEEDED = "not needed here"
 
 
@@ -58,7 +63,7 @@ NOT_NEEDED = "not needed here"
 class LineScenario:
     """One scenario of a line.
 
-    ``result`` is None if the run does not include the scenario. ``word`` is the verdict as it is displayed.
+    ``result`` is None if no run includes the scenario. ``word`` is the verdict as it is displayed.
     """
 
     id: str
@@ -67,11 +72,13 @@ class LineScenario:
     result: ScenarioResult | None = None
     counts: bool = True
     """False if the line does not need this scenario on this cluster, such as an unused alternative."""
+    blocker: PastProblem | None = None
+    """The cause of its failure, if that is not the line's own."""
 
     @property
     def red(self) -> bool:
-        """Whether the scenario failed, is unknown or was not run."""
-        return self.result is not None and self.result.verdict.red
+        """Whether the scenario failed, is unknown or was not run, and is not blocked."""
+        return self.result is not None and self.result.verdict.red and not self.blocker
 
     @property
     def waited(self) -> float:
@@ -93,6 +100,8 @@ class EvaluatedLine:
     parts: tuple[LineScenario, ...]
     provenance: Provenance | None = None
     """The products that the line was tested against; None unless its scenarios passed or failed."""
+    outage: PastProblem | None = None
+    """The problem that has taken down the line's product since its scenarios ran."""
 
     @property
     def summary(self) -> str:
@@ -102,8 +111,8 @@ class EvaluatedLine:
 
     @property
     def red(self) -> bool:
-        """Whether any of the line's scenarios failed, is unknown or was not run."""
-        return any(part.red for part in self.parts)
+        """Whether the line's product is down, or any of its scenarios is red."""
+        return self.outage is not None or any(part.red for part in self.parts)
 
     @property
     def compares(self) -> bool:
@@ -126,19 +135,31 @@ class Section:
         return count_by_state(self.lines)
 
 
-def evaluate_lines(run: Run, judged: RunEvaluation) -> tuple[EvaluatedLine, ...]:
-    """Evaluate all lines of the run's roadmap, if it has one."""
+def evaluate_lines(run: Run, judged: RunEvaluation, table: StateTable) -> tuple[EvaluatedLine, ...]:
+    """Evaluate all lines of the run's roadmap, if it has one, by the newest result of each scenario."""
     if run.roadmap is None:
         return ()
-    results_by_id = {result.scenario.id: result for result in judged.results}
-    pinned = list_pinned_to_run(run)
-    environment = Environment.from_runs([run])
+    own = {result.scenario.id: result for result in judged.results}
+    elsewhere = {name: state for name, state in table.states.items() if state.run.id != run.id}
+    results_by_id = own | {name: _recall_result(state) for name, state in elsewhere.items()}
+    pinned, causes = list_pinned_to_run(run), LineCauses(table, run.roadmap.lines)
+    environment = Environment.from_runs(
+        [run, *{state.run.id: state.run for state in elsewhere.values()}.values()]
+    )
     return tuple(
         add_provenance(
-            evaluate_line(written, results_by_id, pinned, conventions=run.roadmap.conventions), environment
+            evaluate_line(written, results_by_id, pinned, causes, conventions=run.roadmap.conventions),
+            environment,
         )
         for written in run.roadmap.lines
     )
+
+
+def _recall_result(state: ScenarioState) -> ScenarioResult:
+    """Return what the history keeps of a result."""
+    reason = "; ".join(problem.title for problem in state.problems)
+    scenario = Scenario(state.id, "", state.name, state.verdict)
+    return ScenarioResult(scenario, state.verdict, reason, state.id in state.run.planned_passing)
 
 
 def list_pinned_to_run(run: Run) -> set[str]:
@@ -150,6 +171,7 @@ def evaluate_line(
     written: RoadmapLine,
     results_by_id: Mapping[str, ScenarioResult],
     pinned: Collection[str],
+    causes: LineCauses,
     *,
     conventions: bool,
 ) -> EvaluatedLine:
@@ -160,7 +182,9 @@ def evaluate_line(
     """
     roles = written.roles or Roles(written.scenarios)
     parts = {
-        name: _make_part(name, results_by_id.get(name), planned=name in written.planned)
+        name: _make_part(
+            name, results_by_id.get(name), causes.find_blocker(written, name), planned=name in written.planned
+        )
         for name in roles.scenarios
     }
     requirements = set(_iter_requirements(roles, parts))
@@ -176,7 +200,10 @@ def evaluate_line(
         (replace(part, counts=name in counted_ids) for name, part in parts.items()),
         key=lambda part: (not part.counts, list(State).index(part.state)),
     )
-    return EvaluatedLine(written, ordered[0].state if counted_ids else State.NOT_COVERED, tuple(ordered))
+    state = ordered[0].state if counted_ids else State.NOT_COVERED
+    applies = state is not State.PLANNED and not any(_is_unsupported(part) for part in ordered if part.counts)
+    outage = causes.find_outage(written) if applies and state is not State.FAILS else None
+    return EvaluatedLine(written, State.FAILS if outage else state, tuple(ordered), outage=outage)
 
 
 def add_provenance(evaluated: EvaluatedLine, environment: Environment) -> EvaluatedLine:
@@ -212,11 +239,11 @@ def count_by_state(judged: Iterable[EvaluatedLine]) -> dict[State, int]:
     return dict.fromkeys(SHOWN_STATES, 0) | Counter(evaluated.state for evaluated in judged)
 
 
-def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any] | None:
+def build_document(run: Run, judged: RunEvaluation, table: StateTable) -> dict[str, Any] | None:
     """Return the ``roadmap`` entry of ``results.json``, or None if the run has no roadmap."""
     if run.roadmap is None:
         return None
-    evaluated_lines = evaluate_lines(run, judged)
+    evaluated_lines = evaluate_lines(run, judged, table)
     return {
         "title": run.roadmap.title,
         "counts": {state.value: number for state, number in count_by_state(evaluated_lines).items()},
@@ -257,10 +284,14 @@ def _was_tried(part: LineScenario) -> bool:
     return part.result is not None and not _is_unsupported(part)
 
 
-def _make_part(name: str, result: ScenarioResult | None, *, planned: bool) -> LineScenario:
+def _make_part(
+    name: str, result: ScenarioResult | None, blocker: PastProblem | None, *, planned: bool
+) -> LineScenario:
     if result is None:
         return LineScenario(name, State.PLANNED if planned else State.NOT_COVERED, LEFT_OUT)
     if result.verdict is Verdict.PASS or result.planned_passes:
         return LineScenario(name, State.HOLDS, Verdict.PASS.value, result)
+    if blocker:
+        return LineScenario(name, State.NOT_COVERED, BLOCKED, result, blocker=blocker)
     state = {Verdict.FAIL: State.FAILS, Verdict.PLANNED: State.PLANNED}.get(result.verdict, State.NOT_COVERED)
     return LineScenario(name, state, result.verdict.value, result)

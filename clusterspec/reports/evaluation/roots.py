@@ -439,7 +439,7 @@ def _build_root(
         incident=incident,
         shown=tuple(result for result in group if result.scenario.causes or not slug),
         consequences=tuple(result for result in group if slug and not result.scenario.causes),
-        again=_build_rerun_command(run, first.scenario),
+        again=build_rerun_command(run, first.scenario),
         since=since.get(first.scenario.id, ""),
         cause=cause,
     )
@@ -469,7 +469,8 @@ def _describe_cannot_observe(fact: Any) -> str:
     return f"No observation was possible from {fields['vantage']}: {fields['because']}"
 
 
-def _build_rerun_command(run: Run, scenario: Scenario) -> str:
+def build_rerun_command(run: Run, scenario: Scenario) -> str:
+    """Return the command that runs a scenario again."""
     if run.command.startswith(("clusterspec check", "clusterspec decisions")):
         return run.command  # these commands run without an inventory
     if run.provider == "throwaway":

@@ -19,8 +19,9 @@ as neither green nor red.
 
 import difflib
 from collections import Counter
-from collections.abc import Iterable, Iterator, Mapping, Sequence
-from dataclasses import dataclass, replace
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from typing import Any
 
 from clusterspec.core import text
 from clusterspec.core.findings.catalogue import list_names
@@ -29,6 +30,7 @@ from clusterspec.reports.evaluation import changes, failed_step, findings, pins,
 from clusterspec.reports.evaluation.changes import Changes
 from clusterspec.reports.evaluation.pins import PLANNED
 from clusterspec.reports.evaluation.scenario_result import ScenarioResult
+from clusterspec.reports.evaluation.states import StateTable, build_table
 from clusterspec.reports.record import api_permissions
 from clusterspec.reports.record.model import CHECK, RED, Incident, Pin, Run, Scenario, Step, Verdict
 from clusterspec.reports.record.past import PastRun
@@ -83,6 +85,8 @@ class RunEvaluation:
         counts: The number of scenarios with each verdict, excluding known failures.
         known: The known failures.
         unsupported: The names of unsupported scenarios, keyed by the capability that the cluster lacks.
+        before: The state of the cluster before this run.
+        later: The runs that schedules have made since this run began, newest first.
 
     """
 
@@ -99,6 +103,17 @@ class RunEvaluation:
     known: tuple[ScenarioResult, ...]
     unsupported: Mapping[str, tuple[str, ...]]
     changes: Changes
+    before: StateTable
+    later: Sequence[PastRun] = ()
+    _derived: dict[object, Any] = field(
+        default_factory=dict[object, Any], init=False, repr=False, compare=False
+    )
+
+    def derived[T](self, derive: Callable[[Run, RunEvaluation], T], run: Run) -> T:
+        """Return ``derive(run, self)``, which is computed once for all documents of the evaluated run."""
+        if derive not in self._derived:
+            self._derived[derive] = derive(run, self)
+        return self._derived[derive]
 
     @property
     def red(self) -> bool:
@@ -111,10 +126,13 @@ class RunEvaluation:
         return self.verdict.colour
 
 
-def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
-    """Evaluate a run. ``history`` holds earlier runs of the same cluster and target, newest first."""
+def evaluate_run(run: Run, history: Sequence[PastRun] = (), later: Sequence[PastRun] = ()) -> RunEvaluation:
+    """Evaluate a run. ``history`` and ``later`` hold other runs of the same cluster, newest first."""
+    before = build_table(history)
     results = tuple(
-        _mark_known(evaluate_scenario(scenario), run.pins.get(scenario.id))
+        _mark_known(
+            evaluate_scenario(changes.drop_older_changes(scenario, before)), run.pins.get(scenario.id)
+        )
         for scenario in throwaway.attribute_skipped_scenarios(run)
     )
     known = tuple(result for result in results if result.known)
@@ -150,7 +168,7 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
         attention=tuple(notes),
         counts=counts,
         results=results,
-        failures=_group_failures(results, history),
+        failures=_group_failures(results, before),
         causes=_collect_known_causes(run, results),
         planned_passing=passing,
         known=known,
@@ -158,9 +176,11 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = ()) -> RunEvaluation:
         changes=changes.compare(
             run,
             {result.scenario.id: result.verdict for result in results},
-            history,
+            before,
             findings.extract_from_results(results),
         ),
+        before=before,
+        later=later,
     )
 
 
@@ -390,7 +410,7 @@ def _format_counts(*counts: tuple[int, str, str]) -> list[str]:
     return [f"{count:,} {singular if count == 1 else plural}" for count, singular, plural in counts if count]
 
 
-def _group_failures(results: Sequence[ScenarioResult], history: Sequence[PastRun]) -> tuple[Failure, ...]:
+def _group_failures(results: Sequence[ScenarioResult], before: StateTable) -> tuple[Failure, ...]:
     """Return one entry per failed scenario, and one per reason for unknown and not-run scenarios."""
     groups: dict[tuple[Verdict, str], list[ScenarioResult]] = {}
     for result in results:
@@ -399,16 +419,17 @@ def _group_failures(results: Sequence[ScenarioResult], history: Sequence[PastRun
             groups.setdefault((result.verdict, scenario_key or result.reason), []).append(result)
     order = (Verdict.FAIL, Verdict.UNKNOWN, Verdict.NOT_RUN)
     return tuple(
-        Failure(verdict, group[0].reason, tuple(group), _describe_streak(group[0], history))
+        Failure(verdict, group[0].reason, tuple(group), _describe_streak(group[0], before))
         for (verdict, _), group in sorted(groups.items(), key=lambda item: order.index(item[0][0]))
     )
 
 
-def _describe_streak(result: ScenarioResult, history: Sequence[PastRun]) -> str:
+def _describe_streak(result: ScenarioResult, before: StateTable) -> str:
     """Describe how long a scenario has been failing, and whether it has regressed or is flapping."""
-    name = result.scenario.id
-    tendency = trends.classify_scenario_trend(name, reversed(history), result.verdict)
-    return f"{trends.describe_failure_streak(name, history)} {tendency}".strip()
+    if (state := before.states.get(result.scenario.id)) is None:
+        return trends.describe_failure_streak((), is_first=True) if before.runs else ""
+    tendency = trends.classify_scenario_trend(state.id, reversed(state.runs), result.verdict)
+    return f"{trends.describe_failure_streak(state.failures)} {tendency}".strip()
 
 
 def _collect_known_causes(run: Run, results: Sequence[ScenarioResult]) -> tuple[KnownCause, ...]:

@@ -12,6 +12,7 @@ from enum import Enum
 from fnmatch import fnmatchcase
 
 from clusterspec.reports.record.model import Product, RoadmapLine, Run, StandIn
+from clusterspec.reports.record.past import PastRun
 
 BUILD, PRODUCT, IMITATION, CANNED = KINDS = ("build", "product", "imitation", "canned")
 """The values of `StandIn.kind`."""
@@ -46,11 +47,13 @@ class Environment:
     images: tuple[str, ...] = ()
 
     @classmethod
-    def from_runs(cls, runs: Sequence[Run]) -> Environment:
+    def from_runs(cls, runs: Sequence[Run | PastRun]) -> Environment:
         """Combine runs on one cluster."""
-        stand_ins = dict.fromkeys(stand_in for run in runs for stand_in in run.stand_ins)
+        stand_ins: dict[tuple[str, str], StandIn] = {}
+        for stand_in in (stand_in for run in runs for stand_in in run.stand_ins):
+            stand_ins.setdefault((stand_in.name, stand_in.stands_for), stand_in)
         keys = {key for run in runs for key in run.versions if key.startswith(_IMAGE_PREFIX)}
-        return cls(tuple(stand_ins), tuple(sorted(key.removeprefix(_IMAGE_PREFIX) for key in keys)))
+        return cls(tuple(stand_ins.values()), tuple(sorted(key.removeprefix(_IMAGE_PREFIX) for key in keys)))
 
     def find_image(self, patterns: Collection[str]) -> str | None:
         """Return an image repository whose last path segments match one of the patterns."""

@@ -4,9 +4,10 @@ import itertools
 import math
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
+from functools import cache
 
 from clusterspec.core import text
-from clusterspec.reports.record.model import RED, Verdict
+from clusterspec.reports.record.model import Verdict
 from clusterspec.reports.record.past import PastRun
 
 RECENT_RUNS, EARLIER_RUNS = 14, 30
@@ -60,6 +61,7 @@ def classify_trend(reds: Sequence[bool]) -> FailureTrend:
     return FailureTrend(kind, failures, len(recent), failures_before, len(before), p_value)
 
 
+@cache
 def compute_fisher_p_value(red: int, green: int, red_before: int, green_before: int) -> float:
     """Return the two-sided p-value of Fisher's exact test: how often chance splits the failures this unevenly."""
     runs, reds, total = red + green, red + red_before, red + green + red_before + green_before
@@ -77,13 +79,16 @@ def classify_scenario_trend(
 ) -> FailureTrend:
     """Classify a scenario's trend over ``runs`` (oldest first), followed by its current verdict ``now``, if given.
 
-    Interrupted runs, and runs that did not execute the scenario, are ignored.
+    Runs that did not execute the scenario are ignored.
     """
-    verdicts = [run.verdicts.get(scenario) for run in runs if run.finished]
-    observed_verdicts = (Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN)
-    return classify_trend(
-        [verdict is not Verdict.PASS for verdict in (*verdicts, now) if verdict in observed_verdicts]
-    )
+    verdicts = [run.verdicts.get(scenario) for run in runs]
+    return classify_verdicts((*verdicts, now))
+
+
+def classify_verdicts(verdicts: Iterable[Verdict | None]) -> FailureTrend:
+    """Classify a series of verdicts, oldest first. Only those of a scenario that was executed count."""
+    observed = (Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN)
+    return classify_trend([verdict is not Verdict.PASS for verdict in verdicts if verdict in observed])
 
 
 def is_slower(usually: float, now: float) -> bool:
@@ -91,19 +96,8 @@ def is_slower(usually: float, now: float) -> bool:
     return now > usually * _SLOWER_FACTOR and now > usually + _SLOWER_SECONDS
 
 
-def list_failure_streak(scenario: str, history: Sequence[PastRun]) -> list[PastRun]:
-    """The runs before this one, newest first, in which the scenario has been red without interruption."""
-    relevant_runs = (run for run in history if scenario in run.verdicts)
-    return list(itertools.takewhile(lambda run: run.verdicts[scenario] in RED, relevant_runs))
-
-
-def describe_failure_streak(scenario: str, history: Sequence[PastRun]) -> str:
-    """Return a sentence that says how long a currently failing scenario has been red.
-
-    ``history`` has the earlier runs, newest first. If it is empty, the result is "".
-    """
-    if red := list_failure_streak(scenario, history):
-        return f"Red for {len(red) + 1} runs, since {text.format_display_time(red[-1].started)}."
-    if any(scenario in run.verdicts for run in history):
-        return "New: it was not red in the previous run."
-    return "Not seen before." if history else ""
+def describe_failure_streak(failures: Sequence[PastRun], *, is_first: bool = False) -> str:
+    """Say how long a scenario has been red. ``failures`` are its red runs before the latest, newest first."""
+    if failures:
+        return f"Red for {len(failures) + 1} runs, since {text.format_display_time(failures[-1].started)}."
+    return "Not seen before." if is_first else "New: it was not red in its previous run."

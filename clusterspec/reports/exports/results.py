@@ -5,6 +5,7 @@ The JSON keys are a stable interface, and the schema describes each of them.
 
 import json
 from collections.abc import Iterator
+from dataclasses import replace
 from pathlib import Path
 from typing import Any
 
@@ -12,11 +13,18 @@ from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.core.state.formats import Format
 from clusterspec.reports.evaluation import findings, roadmap, roots
 from clusterspec.reports.evaluation.digest import build_digest
-from clusterspec.reports.evaluation.pins import count_pinned
-from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult, profiles_for_tags
+from clusterspec.reports.evaluation.pins import NOT_RUN_YET, UNSUPPORTED, count_pinned
+from clusterspec.reports.evaluation.run_evaluation import (
+    RunEvaluation,
+    ScenarioResult,
+    evaluate_run,
+    profiles_for_tags,
+)
+from clusterspec.reports.evaluation.states import StateTable, build_table
 from clusterspec.reports.exports import brief
 from clusterspec.reports.record import codec
-from clusterspec.reports.record.model import Run, Scenario, Verdict
+from clusterspec.reports.record.model import Pin, Run, Scenario, Verdict
+from clusterspec.reports.record.past import PastRun, parse_summary
 
 SCHEMA_FILE = Path(__file__).with_name("results.schema.json")
 VERSION = 1
@@ -30,6 +38,34 @@ def render(run: Run, judged: RunEvaluation, _folder: Path, _redactor: Redactor) 
 
 def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
     """Return the content of ``results.json`` as JSON values."""
+    lines = roadmap.build_document(run, judged, get_table(run, judged))
+    return {**judged.derived(_describe_run, run), "roadmap": lines}
+
+
+def get_table(run: Run, judged: RunEvaluation) -> StateTable:
+    """Return the state of the cluster with this run's results."""
+    return judged.derived(_build_table, run)
+
+
+def summarize(run: Run, judged: RunEvaluation) -> PastRun:
+    """Return the run as the history has it."""
+    return replace(parse_summary(judged.derived(_describe_run, run)), folder=".")
+
+
+def summarize_origin(run: Run) -> PastRun:
+    """Return a summary that only says which cluster a run has tested."""
+    header = replace(run, scenarios=(), pins={}, phases=(), objects={})
+    return summarize(header, evaluate_run(header))
+
+
+def _build_table(run: Run, judged: RunEvaluation) -> StateTable:
+    summary = summarize(run, judged)
+    return build_table((*judged.later, *([summary] if summary.verdicts else []), *judged.before.runs))
+
+
+def _describe_run(run: Run, judged: RunEvaluation) -> dict[str, Any]:
+    """Return all of ``results.json`` except the roadmap, which also depends on other runs."""
+    recorded = {result.scenario.id for result in judged.results}
     baseline_run, root_causes = judged.changes.since, roots.group_by_root_cause(run, judged)
     return {
         "schema": VERSION,
@@ -38,7 +74,11 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
         "target": run.target,
         "provider": run.provider,
         "identity": run.identity,
+        "predecessors": list(run.predecessors),
+        "namespace": run.namespace,
         "selection": run.selection,
+        "suites": list(run.suites),
+        "unselected": {name: profile for name, profile in run.unselected.items() if name not in recorded},
         "start": run.started,
         "duration": codec.to_json(run.seconds),
         "finished": run.is_complete,
@@ -63,7 +103,9 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
             }
             for phase in run.phases
         ],
-        "scenarios": [_encode_scenario(result) for result in judged.results],
+        "scenarios": [
+            _encode_scenario(result, run.pins.get(result.scenario.id)) for result in judged.results
+        ],
         "causes": [
             {
                 "slug": known_cause.incident.slug,
@@ -77,6 +119,7 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
             {
                 "slug": root.incident.slug if root.incident else "",
                 "title": root.title,
+                "advice": root.incident.cure if root.incident else "",
                 "reproduce": root.command,
                 "shown": [result.scenario.id for result in root.shown],
                 "consequences": [result.scenario.id for result in root.consequences],
@@ -87,7 +130,6 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
             for root in root_causes
         ],
         "also_broken": [codec.to_json(cause) for cause in roots.find_unrelated_problems(judged, root_causes)],
-        "roadmap": roadmap.build_document(run, judged),
         "unsupported": {capability: list(names) for capability, names in judged.unsupported.items()},
         "stand_ins": [codec.to_json(substitute) for substitute in run.stand_ins],
         "facts": codec.to_json(run.facts),
@@ -127,8 +169,9 @@ def iter_wait_times(scenario: Scenario) -> Iterator[tuple[str, float, float]]:
         )
 
 
-def _encode_scenario(result: ScenarioResult) -> dict[str, Any]:
+def _encode_scenario(result: ScenarioResult, pin: Pin | None) -> dict[str, Any]:
     scenario = result.scenario
+    is_ruled_out = pin is not None and pin.expected == UNSUPPORTED and pin.why != NOT_RUN_YET
     return {
         "id": scenario.id,
         "chapter": scenario.chapter,
@@ -139,6 +182,7 @@ def _encode_scenario(result: ScenarioResult) -> dict[str, Any]:
         "profiles": list(profiles_for_tags(scenario.tags)),
         "verdict": result.verdict.value,
         "planned_passes": result.planned_passes,
+        "excused": result.known or (is_ruled_out and result.verdict is Verdict.UNSUPPORTED),
         "start": scenario.started,
         "seconds": codec.to_json(scenario.seconds),
         "reason": result.reason,

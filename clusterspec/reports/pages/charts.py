@@ -6,13 +6,12 @@ One unit on the x axis is one run.
 import statistics
 from collections.abc import Sequence
 from dataclasses import dataclass
-from itertools import chain, groupby
+from itertools import groupby, islice
 from typing import NamedTuple
 
 from clusterspec.reports.evaluation import trends
 from clusterspec.reports.exports import results
 from clusterspec.reports.pages import timeline
-from clusterspec.reports.record import chapters
 from clusterspec.reports.record.model import RED, Run, Scenario, Verdict
 from clusterspec.reports.record.past import PastRun
 
@@ -24,14 +23,6 @@ HEIGHT = 10
 _BAR_TOP_BY_VERDICT = {Verdict.PASS: 3.5, **dict.fromkeys(RED, 0.0)}
 _NEUTRAL_BAR_TOP = 8.0
 _MAX_CHARTS = 6  # per group
-_SEVERITY = (
-    Verdict.FAIL,
-    Verdict.UNKNOWN,
-    Verdict.NOT_RUN,
-    Verdict.PASS,
-    Verdict.PLANNED,
-    Verdict.UNSUPPORTED,
-)
 
 
 @dataclass(frozen=True, slots=True)
@@ -43,6 +34,7 @@ class VerdictStrip:
         bars: For each verdict, its CSS class and the SVG path data of its horizontal lines.
         reds: The number of runs whose verdict is fail, unknown or not-run.
         runs: The number of runs that have a verdict.
+        series: The number of the list of runs that the bars stand for (`scenario_history.RunSeries`), if any.
 
     """
 
@@ -50,9 +42,10 @@ class VerdictStrip:
     bars: tuple[tuple[str, str], ...]
     reds: int
     runs: int
+    series: int | None = None
 
 
-def strip(verdicts: Sequence[Verdict | None]) -> VerdictStrip:
+def strip(verdicts: Sequence[Verdict | None], series: int | None = None) -> VerdictStrip:
     """Draw verdicts as a strip. None leaves a gap, and consecutive equal verdicts share one line."""
     width = max(MIN_WIDTH, len(verdicts))
     paths: dict[Verdict, str] = {}
@@ -68,57 +61,7 @@ def strip(verdicts: Sequence[Verdict | None]) -> VerdictStrip:
         tuple((verdict.value, path) for verdict, path in paths.items()),
         sum(run_verdict in RED for run_verdict in verdicts),
         sum(run_verdict is not None for run_verdict in verdicts),
-    )
-
-
-def draw_category_strips(runs: Sequence[PastRun]) -> dict[str, VerdictStrip]:
-    """Return a strip for each category, showing its most severe verdict in each run, oldest first."""
-    worst_per_run = [find_worst_verdicts(past) for past in runs[-MAX_RUNS:]]
-    return {
-        category: strip([run.get(category) for run in worst_per_run])
-        for category in dict.fromkeys(chain(*worst_per_run))
-    }
-
-
-def find_worst_verdicts(run: PastRun) -> dict[str, Verdict]:
-    """Return the most severe verdict of each category in a run."""
-    by_category: dict[str, Verdict] = {}
-    for name, verdict in run.verdicts.items():
-        chapter = chapters.normalize_name(run.chapters[name])
-        by_category[chapter] = min(by_category.get(chapter, verdict), verdict, key=_SEVERITY.index)
-    return by_category
-
-
-@dataclass(frozen=True, slots=True)
-class ScenarioHistory:
-    """The history of one scenario. ``tendency`` says whether it has regressed or is flapping.
-
-    ``reds`` counts the consecutive failed runs up to the latest run, and ``since`` is when the first began, or "".
-    """
-
-    strip: VerdictStrip
-    tendency: trends.FailureTrend
-    reds: int
-    since: str
-
-
-def build_scenario_histories(runs: Sequence[PastRun]) -> dict[str, ScenarioHistory]:
-    """Return the history of each scenario in the latest run, by scenario id.
-
-    ``runs`` is oldest first. The result is empty if there is only one run.
-    """
-    *history, now = runs
-    return {name: _build_scenario_history(name, now, history) for name in now.verdicts} if history else {}
-
-
-def _build_scenario_history(name: str, now: PastRun, history: Sequence[PastRun]) -> ScenarioHistory:
-    recent_runs = (*history[1 - MAX_RUNS :], now)
-    reds = [now, *trends.list_failure_streak(name, history[::-1])] if now.verdicts[name] in RED else []
-    return ScenarioHistory(
-        strip=strip([past.verdicts.get(name) for past in recent_runs]),
-        tendency=trends.classify_scenario_trend(name, recent_runs),
-        reds=len(reds),
-        since=reds[-1].started if reds else "",
+        series,
     )
 
 
@@ -177,8 +120,12 @@ def draw_line_chart(
 
 
 def draw_duration_charts(run: Run, runs: Sequence[PastRun]) -> list[tuple[str, list[Chart]]]:
-    """Return titled groups of charts for the slowest parts of ``run``, which is the last of ``runs``."""
-    passed = [scenario for scenario in run.scenarios if scenario.verdict is Verdict.PASS]
+    """Return titled groups of charts for the slowest parts of ``run``, which is the newest and first of ``runs``."""
+    passed = [
+        scenario
+        for scenario in run.scenarios
+        if scenario.verdict is Verdict.PASS and scenario.id in runs[0].verdicts
+    ]
     slowest = sorted(passed, key=lambda scenario: -scenario.seconds)
     waits = [_Wait(scenario, *wait) for scenario in passed for wait in results.iter_wait_times(scenario)]
     timed = sorted((wait for wait in waits if wait.timeout), key=lambda wait: -wait.seconds / wait.timeout)
@@ -202,6 +149,7 @@ class _Wait(NamedTuple):
 def _draw_builds(run: Run, runs: Sequence[PastRun]) -> list[Chart]:
     """Draw each build, and the slowest phases of the first build."""
     builds = timeline.lay_out_builds(run.phases)
+    runs = [*islice((past for past in runs if builds and builds[0].name in past.measured), MAX_RUNS)][::-1]
     charts = [draw_line_chart(build.name.capitalize(), _list_measured(build.name, runs)) for build in builds]
     phases = [phase for phase in run.phases if phase.build == builds[0].name]
     return charts + [
@@ -211,12 +159,18 @@ def _draw_builds(run: Run, runs: Sequence[PastRun]) -> list[Chart]:
 
 
 def _draw_scenario(scenario: Scenario, runs: Sequence[PastRun]) -> Chart:
-    return draw_line_chart(scenario.name, [run.durations.get(scenario.id) for run in runs], scenario=scenario)
+    durations = [run.durations[scenario.id] for run in _list_recent(scenario, runs)]
+    return draw_line_chart(scenario.name, durations, scenario=scenario)
 
 
 def _draw_wait(wait: _Wait, runs: Sequence[PastRun]) -> Chart:
-    durations = _list_measured(f"{wait.scenario.id}: {wait.label}", runs)
+    durations = _list_measured(f"{wait.scenario.id}: {wait.label}", _list_recent(wait.scenario, runs))
     return draw_line_chart(wait.label, durations, wait.timeout, wait.scenario)
+
+
+def _list_recent(scenario: Scenario, runs: Sequence[PastRun]) -> list[PastRun]:
+    """Return the latest runs that contained a scenario, oldest first."""
+    return [*islice((run for run in runs if scenario.id in run.verdicts), MAX_RUNS)][::-1]
 
 
 def _list_measured(name: str, runs: Sequence[PastRun]) -> list[float | None]:

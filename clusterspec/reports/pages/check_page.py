@@ -7,8 +7,10 @@ from dataclasses import dataclass
 from clusterspec.reports.evaluation import folding
 from clusterspec.reports.evaluation.digest import Digest, build_digest
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation
+from clusterspec.reports.exports import results
 from clusterspec.reports.pages import backups, templating
 from clusterspec.reports.record.model import Application, Run
+from clusterspec.reports.text import summary
 
 _VERDICT_STYLES = {
     "down": "fail",
@@ -38,7 +40,14 @@ class _Namespace:
 def render(run: Run, judged: RunEvaluation) -> str:
     """Return the HTML page for a run and its evaluation (``judged``)."""
     run_digest = build_digest(run, judged)
+    table, script = results.get_table(run, judged), templating.load_scripts("ages")
+    still_red = table.group_red(without={result.scenario.id for result in judged.results if result.red})
     return templating.load_template("check.html").render(
+        table=table,
+        still_red=still_red,
+        still_red_headline=summary.describe_still_red(still_red),
+        script=script,
+        script_hash=templating.compute_csp_hash(script),
         run=run,
         judged=judged,
         digest=run_digest,

@@ -1,92 +1,91 @@
 """Renders ``fleet.html``, an overview of all clusters whose runs share a folder, failing clusters first."""
 
+import os
 from collections import Counter
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
-from datetime import timedelta
 from pathlib import Path
 
 from clusterspec.core import text
+from clusterspec.reports.evaluation.states import STALE_AFTER, StateTable, build_table
 from clusterspec.reports.pages import charts, templating
-from clusterspec.reports.record import chapters
-from clusterspec.reports.record.history import History
-from clusterspec.reports.record.model import RED, Incident, Verdict
+from clusterspec.reports.record import chapters, history
+from clusterspec.reports.record.model import Incident, Verdict
 from clusterspec.reports.record.past import PastRun
 
 PAGE = "fleet.html"
-_SILENT_AFTER = timedelta(hours=26)
-"""A cluster is marked as silent if its last run is this much older than the newest run of any cluster."""
 _MAX_CAUSES = 8
 """Maximum number of causes listed above the table."""
 
 
 @dataclass(frozen=True, slots=True)
 class Row:
-    """A cluster and its last finished run.
+    """A cluster and the newest result of each of its scenarios.
 
     Attributes:
-        strip: A bar chart of the verdicts of recent runs.
+        run: The cluster's newest run.
+        strip: A bar chart of the cluster's state after recent runs.
         passed: The number of scenarios that passed.
-        every: The number of scenarios that passed, failed, are unknown or were not run.
+        every: The number of scenarios that passed or are red.
         red: The titles of the failing categories.
-        cause: The cause that explains the most failures.
-        silent: Whether the cluster has not reported a run recently.
+        causes: The causes of the failures, starting with the one that explains the most.
+        silent: Whether the last run is much older than the newest run of any cluster.
         page: The relative path of the run's report, or "" if there is none.
 
     """
 
     run: PastRun
+    verdict: Verdict
     strip: charts.VerdictStrip
     passed: int
     every: int
     red: tuple[str, ...]
-    cause: str
+    causes: tuple[str, ...]
     silent: bool
     page: str
 
     @property
     def fine(self) -> bool:
-        """Whether the cluster's last run passed and is recent."""
-        return self.run.green and not self.silent
+        """Whether the cluster is green, and its last run is recent."""
+        return self.verdict is Verdict.PASS and not self.silent
 
 
-def render(out: Path, index: History, incidents: Mapping[str, Incident]) -> str:
-    """Render the page for the runs saved in ``out``. ``incidents`` has the known issues, keyed by slug."""
-    runs = index.latest(finished=True)
-    verdicts = index.verdicts()
-    newest = max((moment for past in runs if (moment := text.parse_utc_time(past.started))), default=None)
+def render(out: Path, clusters: Sequence[Sequence[PastRun]], incidents: Mapping[str, Incident]) -> str:
+    """Render the page from the runs of each cluster in ``out``. ``incidents`` has the known issues, keyed by slug."""
+    newest = max(
+        (moment for runs in clusters if (moment := text.parse_utc_time(runs[0].started))), default=None
+    )
 
-    def build_row(run: PastRun) -> Row:
-        page = f"runs/{run.id}/index.html"
+    def build_row(table: StateTable) -> Row:
+        run, red = table.runs[0], table.red
+        page = history.locate_run(out, run) / "index.html"
         moment = text.parse_utc_time(run.started)
-        counts = Counter(run.verdicts.values())
-        worst = charts.find_worst_verdicts(run)
-        ((cause, _),) = Counter(run.causes.values()).most_common(1) or [("", 0)]
+        passed = [*table.verdicts.values()].count(Verdict.PASS)
+        causes = Counter(state.run.causes[state.id] for state in red if state.id in state.run.causes)
+        categories = {chapters.normalize_name(state.run.chapters[state.id]) for state in red}
+        verdicts = [Verdict.FAIL if still_red else past.verdict for past, still_red in table.trace_red()]
         return Row(
             run=run,
-            strip=charts.strip(verdicts[run.cluster, run.target][-charts.MAX_RUNS :]),
-            passed=counts[Verdict.PASS],
-            every=counts[Verdict.PASS] + sum(counts[verdict] for verdict in RED),
-            red=tuple(
-                chapters.title(category)
-                for category in sorted(worst, key=chapters.get_sort_key)
-                if worst[category] in RED
-            ),
-            cause=_describe_cause(cause, incidents),
-            silent=bool(newest and moment and newest - moment > _SILENT_AFTER),
-            page=page if (out / page).is_file() else "",
+            verdict=table.verdict,
+            strip=charts.strip(verdicts[-charts.MAX_RUNS :]),
+            passed=passed,
+            every=passed + len(red),
+            red=tuple(map(chapters.title, sorted(categories, key=chapters.get_sort_key))),
+            causes=tuple(_describe_cause(cause, incidents) for cause, _ in causes.most_common()),
+            silent=bool(newest and moment and newest - moment > STALE_AFTER),
+            page=os.path.relpath(page, out) if page.is_file() else "",
         )
 
-    rows = [build_row(run) for run in runs]
-    rows.sort(key=lambda row: (row.run.green, not row.silent, row.run.cluster, row.run.target))
-    causes = Counter(
-        _describe_cause(cause, incidents) for past in runs for cause in set(past.causes.values())
-    )
+    rows = [build_row(build_table(runs)) for runs in clusters]
+    rows.sort(key=lambda row: (row.verdict is Verdict.PASS, not row.silent, row.run.cluster, row.run.target))
+    script = templating.load_scripts("ages")
     return templating.load_template(PAGE).render(
+        script=script,
+        script_hash=templating.compute_csp_hash(script),
         rows=rows,
-        reds=sum(not row.run.green for row in rows),
+        reds=sum(row.verdict is not Verdict.PASS for row in rows),
         silent=sum(row.silent for row in rows),
-        causes=causes.most_common(_MAX_CAUSES),
+        causes=Counter(cause for row in rows for cause in row.causes).most_common(_MAX_CAUSES),
         newest=text.format_timestamp(newest) if newest else "",
         style=templating.read_static_file("shared.css"),
     )

@@ -4,6 +4,7 @@ import base64
 import hashlib
 import re
 import sys
+from collections.abc import Iterable, Mapping
 from contextlib import suppress
 from functools import cache, partial
 from pathlib import Path
@@ -15,10 +16,13 @@ from jinja2.bccache import Bucket, FileSystemBytecodeCache
 from markupsafe import Markup, escape
 
 from clusterspec.core import text
+from clusterspec.core.findings.excerpts import read_change
 from clusterspec.reports.evaluation import folding
+from clusterspec.reports.evaluation.states import ScenarioState, find_closest
 from clusterspec.reports.pages import view
+from clusterspec.reports.record.model import Cause, Verdict
 from clusterspec.reports.text import console
-from clusterspec.reports.text.log_lines import list_notes, split_message
+from clusterspec.reports.text.log_lines import has_revision_note, list_notes, split_message
 
 MAX_ENTRIES = 200
 """Maximum number of problems, and of warnings, on one page."""
@@ -109,7 +113,6 @@ def _environment() -> Environment:
         counted=text.pluralize,
         sentence=text.ensure_full_stop,
         first_line=text.first_line,
-        listed=partial(text.join_with_and, limit=50),
         few=text.join_with_and,
         shortened=console.shorten_message,
         with_log_lines=partial(split_message, shorten=console.shorten_message),
@@ -119,6 +122,11 @@ def _environment() -> Environment:
         title_of_chapter=view.get_category_title,
         anchor=view.anchor_of,
         literal=_keep_backticks,
+        closest=find_closest,
+        closest_in=_find_closest_in,
+        by_verdict=_group_by_verdict,
+        preceding_change=_get_preceding_change,
+        began_with_revision=has_revision_note,
     )
     environment.globals["most"] = MAX_ENTRIES  # pyright: ignore[reportUnknownMemberType, reportArgumentType]
     return environment
@@ -127,6 +135,22 @@ def _environment() -> Environment:
 def _keep_backticks(words: str) -> Markup:
     """Escape a step's text, in which a backtick is part of an argument."""
     return escape(text.sanitize_text(words)).replace("`", Markup("&#96;"))
+
+
+def _get_preceding_change(cause: Cause) -> str:
+    """Return the change behind a cause. A note about the revision with which it began says more than a guess."""
+    return cause.change or ("" if has_revision_note(cause) else read_change(cause.evidence))
+
+
+def _find_closest_in(ids: Iterable[str], states: Mapping[str, ScenarioState]) -> ScenarioState | None:
+    return find_closest(states[name] for name in ids if name in states)
+
+
+def _group_by_verdict(verdicts: Mapping[str, Verdict]) -> list[tuple[Verdict, list[str]]]:
+    """Return the ids of each verdict that occurs, the red ones first."""
+    order = sorted(Verdict, key=lambda verdict: not verdict.red)
+    groups = ((wanted, [name for name, verdict in verdicts.items() if verdict is wanted]) for wanted in order)
+    return [(verdict, ids) for verdict, ids in groups if ids]
 
 
 def _format_minute(stamp: str) -> str:

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 
 from clusterspec.core import text
 from clusterspec.reports.record.model import Phase
+from clusterspec.reports.record.past import find_pauses
 
 _TICKS = 6
 _TICK_INTERVALS = (20, 30, 60, 120, 300, 600, 900, 1800, 3600)
@@ -65,9 +66,11 @@ class Tick:
 
 @dataclass(frozen=True, slots=True)
 class BuildChart:
-    """The chart of one build. ``seconds`` is its wall-clock time, and ``work`` the total seconds of all phases.
+    """The chart of one build. ``seconds`` is its duration, and ``work`` the total seconds of all phases.
 
-    ``idle`` is the number of units that were ready already.
+    ``idle`` is the number of units that were ready already. ``pauses`` are the periods in which a lab only waited for
+    its programs and images to be built, as left edge and width in percent. Their seconds, ``paused``, are not part of
+    ``seconds``, as in the scenario that limits the duration.
     """
 
     name: str
@@ -80,17 +83,19 @@ class BuildChart:
     failed: tuple[Phase, ...]
     units: int
     idle: int
+    pauses: tuple[tuple[float, float], ...]
+    paused: float
 
 
-def lay_out_builds(phases: Sequence[Phase]) -> tuple[BuildChart, ...]:
+def lay_out_builds(phases: Sequence[Phase], *, is_lab: bool = False) -> tuple[BuildChart, ...]:
     """The phases grouped by build, in order of appearance."""
     groups: dict[str, list[Phase]] = {}
     for phase in phases:
         groups.setdefault(phase.build, []).append(phase)
-    return tuple(_lay_out_build(name, group) for name, group in groups.items())
+    return tuple(_lay_out_build(name, group, is_lab=is_lab) for name, group in groups.items())
 
 
-def _lay_out_build(name: str, phases: list[Phase]) -> BuildChart:
+def _lay_out_build(name: str, phases: list[Phase], *, is_lab: bool) -> BuildChart:
     starts = {
         id(phase): moment.timestamp() for phase in phases if (moment := text.parse_utc_time(phase.started))
     }
@@ -99,6 +104,8 @@ def _lay_out_build(name: str, phases: list[Phase]) -> BuildChart:
     begin = {id(phase): starts.get(id(phase), origin) - origin for phase in phases}
     total = max(begin[id(phase)] + phase.seconds for phase in phases)
     axis_seconds = total or 1.0
+    pauses = find_pauses((begin[id(phase)], phase.seconds) for phase in phases) if is_lab else []
+    paused = sum(seconds for _, seconds in pauses)
     layers: dict[str, dict[str, list[Phase]]] = {}
     for phase in sorted(phases, key=lambda phase: (phase.layer, begin[id(phase)], phase.unit)):
         layers.setdefault(phase.layer, {}).setdefault(phase.unit, []).append(phase)
@@ -115,7 +122,7 @@ def _lay_out_build(name: str, phases: list[Phase]) -> BuildChart:
     return BuildChart(
         name=name,
         started=min((phase.started for phase in phases if phase.started), default=""),
-        seconds=total,
+        seconds=total - paused,
         work=sum(phase.seconds for phase in phases),
         bands=tuple(bands),
         ticks=_choose_ticks(axis_seconds),
@@ -123,6 +130,8 @@ def _lay_out_build(name: str, phases: list[Phase]) -> BuildChart:
         failed=tuple(phase for phase in phases if phase.outcome in _FAILED),
         units=len({(phase.layer, phase.unit) for phase in phases}),
         idle=len({(phase.layer, phase.unit) for phase in phases if phase.outcome in _IDLE}),
+        pauses=tuple((100 * start / axis_seconds, 100 * seconds / axis_seconds) for start, seconds in pauses),
+        paused=paused,
     )
 
 

@@ -12,21 +12,20 @@ from datetime import datetime
 from clusterspec.core import text
 from clusterspec.reports.evaluation import roots
 from clusterspec.reports.evaluation.run_evaluation import ScenarioResult, evaluate_run
-from clusterspec.reports.pages import html, templating, timeline, view
+from clusterspec.reports.pages import templating, timeline, view
 from clusterspec.reports.record import chapters
-from clusterspec.reports.record.model import Run, Scenario, Verdict
+from clusterspec.reports.record.model import NOT_REACHED, UNFINISHED, Run, Scenario, Verdict
 from clusterspec.reports.record.past import PastRun
-from clusterspec.reports.record.recorder import NOT_REACHED, UNFINISHED
 from clusterspec.reports.text import summary
 
 SMOKE = "smoke"
-RUNNING, WAITING, KNOWN = "running", "waiting", "known"
+RUNNING, WAITING = "running", "waiting"
 REFRESH_SECONDS = 5.0
 """Minimum seconds between page updates, and between browser reloads."""
 STALE_AFTER_SECONDS = 60.0
 """If the page is this many seconds old, the run is considered stopped."""
 _STATE_BY_PLACEHOLDER_REASON = {UNFINISHED: RUNNING, NOT_REACHED: WAITING}
-_STATES = (*(verdict.value for verdict in html.SHOWN_ORDER), KNOWN, RUNNING, WAITING)
+_STATES = (*view.STATES, RUNNING, WAITING)
 _MAX_DETAILED_ITEMS = 12
 """Maximum number of causes, and of failed scenarios with steps, on the page."""
 
@@ -104,7 +103,7 @@ def render(run: Run, now: datetime, bootstrap: Bootstrap | None = None, last: Pa
     results = {result.scenario.id: result for result in evaluation.results}
     rows = [_row(scenario, results.get(scenario.id)) for scenario in run.scenarios]
     root_causes = roots.group_by_root_cause(run, evaluation)
-    builds = timeline.lay_out_builds(run.phases)
+    builds = timeline.lay_out_builds(run.phases, is_lab=run.provider == "lab")
     failed = [row.result for row in rows if row.result and row.red and row.state != Verdict.NOT_RUN.value]
     all_rows, problems = Group("", rows), set(map(text.ensure_full_stop, run.problems))
     return templating.load_template("unfinished.html").render(
@@ -154,7 +153,7 @@ def _build_base_context(run: Run, now: datetime) -> dict[str, object]:
 def _row(scenario: Scenario, result: ScenarioResult | None) -> Row:
     if result is None:
         return Row(scenario, _STATE_BY_PLACEHOLDER_REASON[scenario.reason])
-    return Row(scenario, KNOWN if result.known else result.verdict.value, result)
+    return Row(scenario, view.get_state(result), result)
 
 
 def _group_by_profile(rows: Sequence[Row]) -> Iterable[Group]:

@@ -7,20 +7,26 @@ and a ``strip`` is a bar chart of past verdicts.
 import base64
 import hashlib
 from collections import Counter
-from collections.abc import Iterable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, replace
 from itertools import groupby
 from pathlib import Path
+from urllib.parse import quote
 
 from clusterspec.core import text
 from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult
 from clusterspec.reports.pages import pictures as screenshots
-from clusterspec.reports.pages.charts import ScenarioHistory, VerdictStrip
+from clusterspec.reports.pages.charts import VerdictStrip
+from clusterspec.reports.pages.failure_rows import FollowUp
+from clusterspec.reports.pages.scenario_history import ScenarioHistory
 from clusterspec.reports.record import attachments
 from clusterspec.reports.record import chapters as names
 from clusterspec.reports.record.model import RED, Attachment, Observation, Run, Scenario, Step, Verdict
 
+KNOWN = "known"
+STATES = ("pass", "fail", "unknown", "not-run", KNOWN, "planned", "unsupported")
+"""The states by which a page counts scenarios, in display order: the verdicts, and known failures."""
 _NOT_COVERED = "Not covered:"
 _IMAGES = frozenset({"image/png", "image/jpeg", "image/gif", "image/webp", "image/svg+xml"})
 _PAGE_BUDGET = 3 * 1024 * 1024
@@ -39,7 +45,7 @@ _RED_OPEN_UP_TO = 12
 
 @dataclass(frozen=True, slots=True)
 class AttachmentView:
-    """An attachment: text, or an image as a data URI; neither if only its note is displayed."""
+    """An attachment: text, or an image as a data URI; neither if only its name, which ``link`` leads from, is shown."""
 
     name: str
     size: str
@@ -47,6 +53,7 @@ class AttachmentView:
     text: str = ""
     image: str = ""
     lines: int = 0
+    link: str = ""
 
 
 @dataclass(frozen=True, slots=True)
@@ -79,7 +86,7 @@ class StepView:
 
 @dataclass(frozen=True, slots=True)
 class ScenarioView:
-    """A scenario and its anchor. ``story`` is None in the first run."""
+    """A scenario and its anchor. Only a red one has a ``follow_up``."""
 
     anchor: str
     result: ScenarioResult
@@ -89,17 +96,19 @@ class ScenarioView:
     observations: tuple[ObservationView, ...]
     evidence: tuple[AttachmentView, ...]
     open: bool
+    follow_up: FollowUp | None = None
 
     @property
     def filter(self) -> str:
         """The value by which the page's filter selects this scenario."""
-        return "attention" if self.result.planned_passes else self.result.verdict.value
+        return "attention" if self.result.planned_passes else get_state(self.result)
 
     @property
     def reason(self) -> str:
-        """The scenario's failure reason, unless it only repeats the observation."""
-        reason = self.result.reason
-        return "" if self.result.observed.startswith(reason.rstrip(".…") or "-") else reason
+        """The scenario's failure reason, unless it only repeats what was expected or observed."""
+        result = self.result
+        words = result.reason.rstrip(".…").removeprefix("expected: ").removeprefix("Expected: ") or "-"
+        return "" if result.observed.startswith(words) or result.expected.startswith(words) else result.reason
 
 
 @dataclass(frozen=True, slots=True)
@@ -112,7 +121,7 @@ class FeatureView:
     paragraphs: tuple[str, ...]
     not_covered: str
     scenarios: tuple[ScenarioView, ...]
-    counts: Mapping[Verdict, int]
+    counts: Mapping[str, int]
     open: bool
 
 
@@ -124,7 +133,7 @@ class CategoryView:
     title: str
     strip: VerdictStrip | None
     features: tuple[FeatureView, ...]
-    counts: Mapping[Verdict, int]
+    counts: Mapping[str, int]
 
     @property
     def total(self) -> int:
@@ -134,7 +143,7 @@ class CategoryView:
     @property
     def red(self) -> int:
         """Red scenarios in the category."""
-        return sum(self.counts[verdict] for verdict in RED)
+        return sum(self.counts.get(verdict.value, 0) for verdict in RED)
 
 
 class AttachmentReader:
@@ -155,13 +164,20 @@ class AttachmentReader:
 
     def show(self, attachment: Attachment) -> AttachmentView:
         """Read an attachment and return its view, charging its size to the page's budget."""
-        name, note = attachment.name, attachment.note
         content = attachments.read_content(self._folder, attachment)
         size = text.format_size(attachment.size) if attachment.size else ""
         if content is None:
-            return AttachmentView(
-                name, size, note or ("The file no longer exists." if attachment.path else "It is empty.")
-            )
+            why = attachment.note or ("The file no longer exists." if attachment.path else "It is empty.")
+            return AttachmentView(attachment.name, size, why)
+        view = self._show_content(attachment, content, size)
+        return (
+            replace(view, link=f"./{quote(attachment.path)}")
+            if attachments.is_inert(attachment.path)
+            else view
+        )
+
+    def _show_content(self, attachment: Attachment, content: bytes, size: str) -> AttachmentView:
+        name, note = attachment.name, attachment.note
         digest = hashlib.sha256(content).digest()
         if earlier_reference := self._references_by_hash.get(digest):
             return AttachmentView(name, size, f"{note} The same as {earlier_reference}.".strip())
@@ -170,12 +186,10 @@ class AttachmentReader:
         needed = min(len(content), _MAX_TEXT_LENGTH) if text_only else len(content) * 4 // 3
         is_large_json = "json" in attachment.media_type and len(content) > _MAX_TEXT_LENGTH
         if needed > self._remaining_bytes or is_large_json or screenshots.shows_action(attachment):
-            location = attachment.path or "run.json"
-            return AttachmentView(name, size, f"{note} Too large for this page; see {location}.".strip())
+            return AttachmentView(name, size, note if attachment.path else "It is in the run's run.json.")
         self._remaining_bytes -= needed
         if len(content) > _MAX_VALUE_LENGTH:
-            path_suffix = f", {attachment.path}" if attachment.path else ""
-            self._references_by_hash[digest] = f"“{name}” above{path_suffix}"
+            self._references_by_hash[digest] = f"“{name}” above"
         return self._embed(attachment, content, size)
 
     def _embed(self, attachment: Attachment, content: bytes, size: str) -> AttachmentView:
@@ -186,14 +200,14 @@ class AttachmentReader:
             encoded = base64.b64encode(content).decode("ascii")
             return AttachmentView(name, size, note, image=f"data:{attachment.media_type};base64,{encoded}")
         if not attachments.is_text(attachment.media_type):
-            return AttachmentView(name, size, f"{note} See {attachment.path} in the run's folder.".strip())
+            return AttachmentView(name, size, note)
         display_text = attachments.pretty_print(
             attachment.media_type, self._redactor.text(text.decode_utf8(content)[0])
         )
         lines = len(display_text.splitlines())
         if len(display_text) > _MAX_TEXT_LENGTH:
             display_text, truncation_note = text.truncate_middle(display_text, _MAX_TEXT_LENGTH)
-            note = f"{note} {truncation_note} The whole text is in {attachment.path or 'run.json'}.".strip()
+            note = f"{note} {truncation_note}".strip()
         return AttachmentView(name, size, note, text=display_text, lines=lines)
 
 
@@ -203,6 +217,7 @@ def build_category_views(
     redactor: Redactor,
     strips: Mapping[str, VerdictStrip],
     stories: Mapping[str, ScenarioHistory],
+    follow_ups: Mapping[str, FollowUp],
 ) -> tuple[CategoryView, ...]:
     """Group all scenarios by category and feature, in the roadmap's order, with their histories."""
     reds = sum(result.red for result in judged.results)
@@ -214,16 +229,22 @@ def build_category_views(
     for result in judged.results:
         features = by_category.setdefault(names.normalize_name(result.scenario.chapter), {})
         features.setdefault((result.scenario.feature_file, result.scenario.feature), []).append(result)
+
+    def build_scenario_view(result: ScenarioResult) -> ScenarioView:
+        name = result.scenario.id
+        shown = _build_scenario_view(
+            result, reader, stories.get(name), expand_failures=reds <= _RED_OPEN_UP_TO
+        )
+        return replace(shown, follow_up=follow_ups.get(name))
+
     categories: list[CategoryView] = []
     for key in sorted(by_category, key=names.get_sort_key):
         groups = by_category[key].values()
         feature_views = tuple(
-            _build_feature_view(
-                key, results, reader, stories, expand_all=expand_all, expand_failures=reds <= _RED_OPEN_UP_TO
-            )
+            _build_feature_view(key, results, build_scenario_view, expand_all=expand_all)
             for results in groups
         )
-        counts = _count_verdicts(result for results in groups for result in results)
+        counts = count_states(result for results in groups for result in results)
         categories.append(
             CategoryView(get_category_anchor(key), names.title(key), strips.get(key), feature_views, counts)
         )
@@ -235,15 +256,20 @@ def get_category_title(scenario: Scenario) -> str:
     return names.title(names.normalize_name(scenario.chapter))
 
 
-def list_empty_categories(shown: Sequence[CategoryView]) -> list[str]:
-    """Titles of the roadmap's categories without a recorded scenario."""
-    titles = {category.title for category in shown}
-    return [title for title in names.TITLES.values() if title not in titles]
+def anchor_of(scenario: Scenario | str) -> str:
+    """The anchor of a scenario or its id; the same in every run."""
+    return f"s-{text.make_slug(scenario if isinstance(scenario, str) else scenario.id)}"
 
 
-def anchor_of(scenario: Scenario) -> str:
-    """The anchor of a scenario; the same in every run."""
-    return f"s-{text.make_slug(scenario.id)}"
+def get_state(result: ScenarioResult) -> str:
+    """Return the member of `STATES` that a result is counted under."""
+    return KNOWN if result.known else result.verdict.value
+
+
+def count_states(results: Iterable[ScenarioResult]) -> dict[str, int]:
+    """Return the number of results in each state that occurs."""
+    totals = Counter(map(get_state, results))
+    return {state: totals[state] for state in STATES if totals[state]}
 
 
 def get_category_anchor(key: str) -> str:
@@ -276,30 +302,23 @@ def list_not_covered(shown: Sequence[CategoryView]) -> list[tuple[FeatureView, s
 def _build_feature_view(
     category: str,
     results: Sequence[ScenarioResult],
-    reader: AttachmentReader,
-    histories: Mapping[str, ScenarioHistory],
+    build_scenario_view: Callable[[ScenarioResult], ScenarioView],
     *,
     expand_all: bool,
-    expand_failures: bool,
 ) -> FeatureView:
     first = results[0].scenario
     paragraphs, uncovered = _split_description(first.feature_description)
-    counts = _count_verdicts(results)
+    counts = count_states(results)
     return FeatureView(
         anchor=f"f-{text.make_slug(f'{category} {first.feature_file} {first.feature}')}",
         name=first.feature,
         file=first.feature_file,
         paragraphs=paragraphs,
         not_covered=uncovered,
-        scenarios=tuple(
-            _build_scenario_view(
-                result, reader, histories.get(result.scenario.id), expand_failures=expand_failures
-            )
-            for result in results
-        ),
+        scenarios=tuple(map(build_scenario_view, results)),
         counts=counts,
         open=expand_all
-        or any(counts[verdict] for verdict in RED)
+        or any(result.red for result in results)
         or any(result.planned_passes for result in results),
     )
 
@@ -319,7 +338,11 @@ def _build_scenario_view(
         result=result,
         story=history,
         took=text.format_duration(scenario.seconds) if scenario.seconds else "",
-        steps=tuple(_build_step_view(step, result, reader) for step in _sort_as_run(scenario.steps)),
+        steps=tuple(
+            _omit_repeated_vantages(
+                _build_step_view(step, result, reader) for step in _sort_as_run(scenario.steps)
+            )
+        ),
         observations=tuple(
             _build_observation_view(observation, scenario.started, "")
             for observation in scenario.observations
@@ -327,6 +350,14 @@ def _build_scenario_view(
         evidence=tuple(map(reader.show, scenario.attachments)),
         open=is_expanded or result.planned_passes,
     )
+
+
+def _omit_repeated_vantages(steps: Iterable[StepView]) -> Iterator[StepView]:
+    """Name a vantage point only where it changes."""
+    current = ""
+    for step in steps:
+        yield replace(step, vantage="") if step.vantage == current else step
+        current = step.vantage or current
 
 
 def _sort_as_run(steps: tuple[Step, ...]) -> list[Step]:
@@ -389,11 +420,6 @@ def _split_description(description: str) -> tuple[tuple[str, ...], str]:
         if content := line.removeprefix(_NOT_COVERED).strip():
             current.append(content)
     return tuple(" ".join(paragraph) for paragraph in paragraphs if paragraph), " ".join(uncovered)
-
-
-def _count_verdicts(results: Iterable[ScenarioResult]) -> dict[Verdict, int]:
-    totals = Counter(result.verdict for result in results)
-    return {verdict: totals[verdict] for verdict in Verdict}
 
 
 def _format_fact(name: str, value: str | float) -> tuple[str, str]:

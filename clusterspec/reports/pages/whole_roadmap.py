@@ -1,20 +1,21 @@
 """Renders ``roadmap.html``: the state of each roadmap line in every place (a cluster or lab variant).
 
-In each place, a scenario's result comes from the newest run that includes it. A partial run therefore neither hides a
-failure nor discards a pass.
+In each place, the results come from the table of scenario states (`evaluation.states`).
 """
 
 from collections import Counter
 from collections.abc import Iterable, Iterator
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from itertools import groupby
 from pathlib import Path
 from typing import Any
 
 from clusterspec.core import text
 from clusterspec.reports.evaluation import roadmap
+from clusterspec.reports.evaluation.line_causes import LineCauses
 from clusterspec.reports.evaluation.roadmap import EvaluatedLine, State
-from clusterspec.reports.evaluation.run_evaluation import ScenarioResult, evaluate_scenario
+from clusterspec.reports.evaluation.run_evaluation import ScenarioResult, evaluate_run
+from clusterspec.reports.evaluation.states import build_table
 from clusterspec.reports.evaluation.substitutes import (
     Environment,
     EvidenceKind,
@@ -22,8 +23,11 @@ from clusterspec.reports.evaluation.substitutes import (
     count_bases,
     describe_counts,
 )
+from clusterspec.reports.exports.results import summarize
 from clusterspec.reports.pages import templating
-from clusterspec.reports.record.model import Roadmap, RoadmapLine, Run, StandIn, Verdict
+from clusterspec.reports.record import clusters
+from clusterspec.reports.record.model import Roadmap, RoadmapLine, Run, Scenario, StandIn, Verdict
+from clusterspec.reports.record.past import PastRun
 
 PAGE = "roadmap.html"
 REAL, STAND_INS, RED = "holds with real parts", "holds with stand-ins", "red"
@@ -40,11 +44,15 @@ STYLE_BY_STATE = {
 
 @dataclass(frozen=True, slots=True)
 class SourceRun:
-    """A run that is saved in `folder`. `place` names the cluster or the lab variants that it tested."""
+    """A run that is saved in `folder`. `place` names the cluster or the lab variants that it tested.
+
+    `page` is the path of its report relative to ``roadmap.html``, if it has one.
+    """
 
     place: str
     run: Run
     folder: Path
+    page: str = ""
 
     @property
     def commit(self) -> str:
@@ -52,35 +60,42 @@ class SourceRun:
         return self.run.versions.get("specification", "").rpartition("+")[2] or "an unknown commit"
 
 
-@dataclass(slots=True)
+@dataclass(frozen=True, slots=True)
 class ClusterResults:
-    """The newest result of each scenario in one place, and its newest roadmap.
+    """The result that counts for each scenario in one place, and its newest roadmap.
 
     `sources` maps each scenario id to the run that its result comes from. `pinned` has the ids of the scenarios
     that the file of expected results requires to run.
     """
 
     name: str
-    roadmap: Roadmap | None = None
-    results: dict[str, ScenarioResult] = field(default_factory=dict[str, ScenarioResult])
-    sources: dict[str, SourceRun] = field(default_factory=dict[str, SourceRun])
-    pinned: set[str] = field(default_factory=set[str])
+    roadmap: Roadmap | None
+    causes: LineCauses
+    results: dict[str, ScenarioResult]
+    sources: dict[str, SourceRun]
+    pinned: set[str]
 
-    def add(self, source: SourceRun) -> None:
-        """Add an older run's results for the scenarios that no newer run includes."""
-        run = source.run
-        self.roadmap = self.roadmap or run.roadmap
-        pinned_ids = roadmap.list_pinned_to_run(run)
-        slim_source = replace(source, run=replace(run, scenarios=(), pins={}, roadmap=None))
-        # A dry run of `clusterspec rebuild`, which only prints its plan, also counts as incomplete.
-        is_complete = bool(run.finished) and not run.interrupted
-        # If a scenario was recorded twice, use the failed record.
-        for result in sorted(map(evaluate_scenario, run.scenarios), key=lambda candidate: not candidate.red):
-            name = result.scenario.id
-            is_not_reached = not is_complete and result.scenario.verdict is Verdict.NOT_RUN
-            if name not in self.results and not is_not_reached:
-                self.results[name], self.sources[name] = result, slim_source
-                self.pinned |= {name} & pinned_ids
+
+@dataclass(frozen=True, slots=True)
+class _EvaluatedSource:
+    source: SourceRun
+    summary: PastRun
+    results: dict[str, ScenarioResult]
+    pinned: set[str]
+
+    @classmethod
+    def of(cls, source: SourceRun) -> _EvaluatedSource:
+        run, evaluation = source.run, evaluate_run(source.run)
+        # The steps and evidence of many runs would fill the memory. Of two records of a scenario, the red one counts.
+        slim = {
+            result.scenario.id: replace(
+                result,
+                scenario=Scenario(result.scenario.id, "", result.scenario.name, result.scenario.verdict),
+            )
+            for result in sorted(evaluation.results, key=lambda result: result.red)
+        }
+        header = replace(source, run=replace(run, scenarios=(), pins={}))
+        return cls(header, summarize(run, evaluation), slim, roadmap.list_pinned_to_run(run))
 
 
 @dataclass(frozen=True, slots=True)
@@ -169,19 +184,46 @@ class CombinedRoadmap:
 
 def merge_runs(sources: Iterable[SourceRun]) -> CombinedRoadmap | None:
     """Merge runs, given newest first; None if none has a roadmap."""
-    places: dict[str, ClusterResults] = {}
+    by_place: dict[str, list[_EvaluatedSource]] = {}
     newest: Roadmap | None = None
     for source in sources:
         newest = newest or source.run.roadmap
-        places.setdefault(source.place, ClusterResults(source.place)).add(source)
+        by_place.setdefault(source.place, []).append(_EvaluatedSource.of(source))
     if newest is None:
         return None
-    ordered = tuple(places[name] for name in sorted(places))
+    ordered = tuple(place for name in sorted(by_place) for place in _split_place(name, by_place[name]))
     rows = (
         Row(line, tuple(outcome for place in ordered for outcome in _evaluate_in_place(line, place)))
         for line in newest.lines
     )
     return CombinedRoadmap(newest.title, tuple(rows), ordered)
+
+
+def _split_place(name: str, runs: list[_EvaluatedSource]) -> Iterator[ClusterResults]:
+    """Yield the results of each cluster with this name. All labs of one variant count as one."""
+    groups = clusters.group_by_cluster(run.summary for run in runs)
+    if len(groups) == 1 or any(run.summary.provider == "lab" or run.summary.stand_ins for run in runs):
+        yield _collect_results(name, runs)
+        return
+    for group in groups:
+        label = next((identity[:8] for past in group for identity in past.identities), group[0].target)
+        ids = {past.id for past in group}
+        yield _collect_results(f"{name} ({label})", [run for run in runs if run.summary.id in ids])
+
+
+def _collect_results(name: str, runs: list[_EvaluatedSource]) -> ClusterResults:
+    table = build_table([run.summary for run in runs if run.summary.verdicts])
+    by_summary = {id(run.summary): run for run in runs}
+    origins = {scenario: by_summary[id(state.run)] for scenario, state in table.states.items()}
+    newest = next((run.source.run.roadmap for run in runs if run.source.run.roadmap), None)
+    return ClusterResults(
+        name,
+        newest,
+        LineCauses(table, newest.lines if newest else ()),
+        {scenario: run.results[scenario] for scenario, run in origins.items()},
+        {scenario: run.source for scenario, run in origins.items()},
+        {scenario for scenario, run in origins.items() if scenario in run.pinned},
+    )
 
 
 def count_by_state(rows: Iterable[Row]) -> dict[str, int]:
@@ -257,7 +299,9 @@ def _choose_evaluation(newest: RoadmapLine, place: ClusterResults) -> EvaluatedL
     conventions = place.roadmap is None or place.roadmap.conventions
 
     def evaluate(written: RoadmapLine) -> EvaluatedLine:
-        return roadmap.evaluate_line(written, place.results, place.pinned, conventions=conventions)
+        return roadmap.evaluate_line(
+            written, place.results, place.pinned, place.causes, conventions=conventions
+        )
 
     local_lines = [
         evaluate(candidate)

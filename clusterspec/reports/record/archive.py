@@ -3,7 +3,8 @@
 For each target, ``results.json`` is kept for the last 400 runs and for the last run of each of 400 days, so frequent
 runs still leave a long history. The record, evidence and pages are kept for the last 20 runs, for every run in which
 a scenario started failing, and for the run in which that scenario last passed. The fingerprint is kept for those runs
-and for the last 100.
+and for the last 100. Any other run keeps a short page, so that links to it still work. A run on which a scenario's
+state rests is never deleted.
 """
 
 import contextlib
@@ -11,15 +12,17 @@ import json
 import os
 import shutil
 from collections.abc import Iterable, Iterator, Sequence
+from collections.abc import Set as AbstractSet
 from pathlib import Path
 
 from clusterspec.core.state import atomic, permissions
-from clusterspec.reports.record import gitignore, history, store
+from clusterspec.reports.evaluation.states import build_table
+from clusterspec.reports.pages import short_page
+from clusterspec.reports.record import clusters, gitignore, history, store
 from clusterspec.reports.record.model import Verdict
 from clusterspec.reports.record.past import PastRun
 
 RUNS_WITH_VERDICTS, RUNS_WITH_FINGERPRINTS, RUNS_WITH_EVIDENCE = 400, 100, 20
-_OBSERVED = frozenset({Verdict.PASS, Verdict.FAIL, Verdict.UNKNOWN})
 
 
 def prune_runs(
@@ -34,19 +37,39 @@ def prune_runs(
     ``results.json`` is kept for ``verdicts`` runs and as many days. All files are kept for the last ``evidence``
     runs, and for ``regressions`` runs that show a regression (by default, all).
     """
-    runs_per_target = history.query_index(out, lambda index: [index.runs(*key) for key in index.places()])
-    for all_runs in runs_per_target:
+    saved = history.list_runs(out)
+    runs_per_target: dict[tuple[str, str], list[PastRun]] = {}
+    for run in saved:
+        runs_per_target.setdefault((run.cluster, run.target), []).append(run)
+    needed, red = _find_needed(saved, {runs[0].id for runs in runs_per_target.values()})
+    for all_runs in runs_per_target.values():
         # Commands that could not start must not displace the last evidence and baseline.
         runs = [run for run in all_runs if run.verdicts]
         to_delete, to_reduce = _find_expired(runs, verdicts, evidence, regressions)
         to_delete += [run.id for run in all_runs if not run.verdicts][evidence:]
+        to_reduce = {*to_reduce, *needed.intersection(to_delete)} - red
         recent = {run.id for run in runs[:RUNS_WITH_FINGERPRINTS]}
-        for run_id in to_delete:
+        for run_id in set(to_delete) - needed:
             shutil.rmtree(out / "runs" / run_id, ignore_errors=True)
         for run_id in to_reduce:
             also_keep = [store.FINGERPRINT_FILE] if run_id in recent else []
             with contextlib.suppress(OSError, store.UnreadableRun):
                 _keep_verdicts(out / "runs" / run_id, also_keep)
+
+
+def _find_needed(runs: Sequence[PastRun], newest_ids: AbstractSet[str]) -> tuple[set[str], set[str]]:
+    """Return the runs on which a scenario's state rests, and those of them with the evidence of an open failure.
+
+    A cluster that no inventory leads to any more needs none.
+    """
+    states = [
+        state
+        for group in clusters.group_by_cluster(runs)
+        if any(run.id in newest_ids for run in group)
+        for state in build_table([*filter(history.is_history, group)]).states.values()
+    ]
+    needed = {run.id for state in states for run in (state.run, state.last_pass, *state.failures[-1:]) if run}
+    return needed, {state.run.id for state in states if state.is_red}
 
 
 def _find_expired(
@@ -70,34 +93,44 @@ def find_regression_boundaries(runs: Iterable[PastRun]) -> set[str]:
     ``runs`` must be oldest first. Interrupted runs and runs with an injected fault are ignored.
     """
     run_ids: set[str] = set()
-    last_passed: dict[str, str] = {}
+    earlier: list[PastRun] = []
     failing: set[str] = set()
     for run in runs:
         if not run.finished or run.faults:
             continue
-        for name, verdict in run.verdicts.items():
-            if verdict is Verdict.PASS:
-                last_passed[name] = run.id
-                failing.discard(name)
-            elif verdict in _OBSERVED and name not in failing:
-                run_ids |= {run.id, last_passed.get(name, run.id)}
+        failing = {name for name in failing if run.verdicts.get(name) is not Verdict.PASS}
+        for name in (run.red | run.excused) - failing:
+            if run.verdicts[name] in {Verdict.FAIL, Verdict.UNKNOWN}:
+                passes = (past for past in reversed(earlier) if past.verdicts.get(name) is Verdict.PASS)
+                run_ids |= {run.id, next(passes, run).id}
                 failing.add(name)
+        earlier.append(run)
     return run_ids
 
 
 def _keep_verdicts(folder: Path, also_keep: Sequence[str]) -> None:
-    """Delete everything in a run's folder except ``results.json`` and the files named in ``also_keep``."""
-    others = [path for path in folder.iterdir() if path.name not in {store.RESULTS_FILE, *also_keep}]
+    """Delete all files of a run except ``results.json`` and those in ``also_keep``, and shorten its page."""
+    kept = {store.RESULTS_FILE, short_page.PAGE, *also_keep}
+    others = [folder / name for name in os.listdir(folder) if name not in kept]  # noqa: PTH208 - faster for 400 runs
     if not others:
         return
     if not history.has_current_results(folder):
         results = json.dumps(history.load_results(folder), indent=1, ensure_ascii=False)
         atomic.write(folder / store.RESULTS_FILE, results.encode("utf-8", "backslashreplace"))
+    write_short_page(folder)
     for path in others:
         if path.is_dir():
             shutil.rmtree(path, ignore_errors=True)
         else:
             path.unlink(missing_ok=True)
+
+
+def write_short_page(folder: Path) -> None:
+    """Write the page of a run from its results alone. Raises OSError and ``store.UnreadableRun``."""
+    page = short_page.render(
+        history.load_summary(folder), has_results=(folder / store.RESULTS_FILE).is_file()
+    )
+    atomic.write(folder / short_page.PAGE, page.encode("utf-8", "backslashreplace"))
 
 
 def import_runs(out: Path, places: Iterable[Path]) -> tuple[list[str], list[str]]:

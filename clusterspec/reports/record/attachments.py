@@ -21,6 +21,10 @@ _TEXT_TYPES = re.compile(
     r"text/.*|application/(?:.*\+)?(?:json|xml|yaml|x-yaml|toml|javascript|x-ndjson)|image/svg\+xml"
 )
 _SUFFIX = re.compile(r"\.[A-Za-z0-9]{1,8}$")
+_INERT_SUFFIXES = (
+    *(".txt", ".log", ".json", ".yaml", ".yml", ".csv", ".png", ".jpg", ".jpeg", ".gif", ".webp"),
+    *(".zip", ".gz", ".bin"),
+)
 _SUFFIXES = {
     "image/png": ".png",
     "image/jpeg": ".jpg",
@@ -116,7 +120,13 @@ class AttachmentWriter:
             ending = suffix[0]
         else:
             ending = _SUFFIXES.get(attachment.media_type, ".txt" if is_text(attachment.media_type) else "")
-        return f"{next(self._number):03d}-{text.make_slug(attachment.name.removesuffix(ending), 40)}{ending.lower()}"
+        name = f"{next(self._number):03d}-{text.make_slug(attachment.name.removesuffix(ending), 40)}{ending.lower()}"
+        return name if is_inert(name) else f"{name}{'.txt' if is_text(attachment.media_type) else '.bin'}"
+
+
+def is_inert(path: str) -> bool:
+    """Whether a browser shows or saves a file with this name without running anything in it, unlike HTML or SVG."""
+    return path.endswith(_INERT_SUFFIXES)
 
 
 def redact_content(content: bytes, media_type: str, redactor: Redactor) -> bytes:

@@ -63,7 +63,7 @@ class Attempt:
         if not (self.out / "runs").is_dir():
             return
         run = self._run
-        latest = history.query_index(self.out, lambda index: index.latest())
+        latest = history.list_runs(self.out, without=run.id)
         previous = next(
             (past for past in latest if past.target == run.target and self.cluster in {"", past.cluster}),
             None,

@@ -55,6 +55,7 @@ def merge(out: Path, parts: Mapping[Path, str], selection: str, *, broken_off: I
 def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selection: str) -> Run:
     first = min(runs, key=lambda run: run.id)
     started, updated = min(run.started for run in runs), max(run.updated for run in runs)
+    recorded = {scenario.id for scenario in scenarios}
     deselected_count = first.left_out + len(first.scenarios) - len(scenarios)
     return replace(
         first,
@@ -65,6 +66,7 @@ def _combine_runs(runs: Sequence[Run], scenarios: tuple[Scenario, ...], selectio
         seconds=(datetime.fromisoformat(updated) - datetime.fromisoformat(started)).total_seconds(),
         selection=selection if deselected_count else "",
         left_out=deselected_count,
+        unselected={name: profile for name, profile in first.unselected.items() if name not in recorded},
         scenarios=scenarios,
         facts={name: value for run in runs for name, value in run.facts.items()},
         versions={name: value for run in runs for name, value in run.versions.items()},

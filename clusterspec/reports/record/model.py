@@ -25,6 +25,10 @@ CHECK = "check"
 HEALTH = "-m health"
 """The `Run.selection` of a check that has read only objects."""
 
+NOT_REACHED = "The run ended before this scenario was reached."
+UNFINISHED = "The run ended while this scenario was running."
+"""The reasons of the placeholders that a scenario has until it finishes."""
+
 Fact = str | int | float
 
 
@@ -635,6 +639,12 @@ class Run:
     doubts: tuple[str, ...] = ()
     """Why the scenarios' passes cannot be relied on, such as an injected fault that they did not detect."""
     conclusion: Conclusion | None = None
+    predecessors: tuple[str, ...] = ()
+    """The identities that this cluster had before its confirmed rebuilds."""
+    suites: tuple[str, ...] = ()
+    """The names of the sets of features that the run has read."""
+    unselected: Mapping[str, str] = field(default_factory=dict[str, str])
+    """The profile of each scenario in these features that the run does not include, by id."""
 
     @property
     def is_attempt(self) -> bool:

@@ -30,10 +30,17 @@ from clusterspec.reports import publish
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, evaluate_run
 from clusterspec.reports.record import archive, codec, gitignore, store
 from clusterspec.reports.record.attachments import AttachmentWriter
-from clusterspec.reports.record.model import Fact, Phase, Run, Scenario, Step, Verdict
+from clusterspec.reports.record.model import (
+    NOT_REACHED,
+    UNFINISHED,
+    Fact,
+    Phase,
+    Run,
+    Scenario,
+    Step,
+    Verdict,
+)
 
-NOT_REACHED = "The run ended before this scenario was reached."
-UNFINISHED = "The run ended while this scenario was running."
 _TEXT_LIMIT = 32 * 1024
 """Characters of one text in the record; longer texts belong in an attachment."""
 FACT_LIMIT = 64 * 1024

@@ -8,13 +8,15 @@
     out/runs/<run id>/evidence/<scenario>/<n>-<name>         attachments
     out/runs/<run id>/index.html results.json …              the documents of that run
     out/history.sqlite                                       the index of all results.json
+    out/schedules/<name>/                                    the same layout, for the runs of a schedule
 
-Older runs keep only ``results.json`` (``reports.record.archive``).
+Older runs keep only ``results.json`` and a short page (``reports.record.archive``).
 
 Run ids sort by time.
 """
 
 import contextlib
+import os
 import re
 import secrets
 from collections.abc import Callable, Iterable, Iterator
@@ -29,6 +31,7 @@ from clusterspec.reports.record.model import Run
 RUN_FILE = "run.json"
 RESULTS_FILE = "results.json"
 FINGERPRINT_FILE = "fingerprint.json.gz"
+SCHEDULES = "schedules"
 _RUN_ID = re.compile(r"\d{8}T\d{6}Z-[0-9a-f]{4,6}")
 
 
@@ -108,7 +111,7 @@ def find(path: Path) -> Path:
         return path
     if _RUN_ID.fullmatch(path.name) and (path.parent / "runs" / path.name / RUN_FILE).is_file():
         return path.parent / "runs" / path.name
-    if newest := next(iter(list_run_folders(path)), None):
+    if newest := find_newest(path):
         return newest
     if (path / RESULTS_FILE).is_file():
         raise UnreadableRun(
@@ -124,9 +127,15 @@ def list_run_folders(out: Path) -> list[Path]:
     return [folder for folder in list_saved_runs(out) if (folder / RUN_FILE).is_file()]
 
 
+def find_newest(out: Path) -> Path | None:
+    """Return the folder of the newest run that has a record."""
+    folders = (out / "runs" / name for name in list_run_ids(out))
+    return next((folder for folder in folders if (folder / RUN_FILE).is_file()), None)
+
+
 def has_newer(out: Path, run_id: str) -> bool:
     """Whether a later run has a record."""
-    return any(folder.name > run_id and (folder / RUN_FILE).is_file() for folder in _list_run_folders(out))
+    return any(name > run_id and (out / "runs" / name / RUN_FILE).is_file() for name in list_run_ids(out))
 
 
 def list_saved_runs(out: Path) -> list[Path]:
@@ -138,15 +147,49 @@ def list_saved_runs(out: Path) -> list[Path]:
     ]
 
 
+def read_stamps(out: Path) -> dict[str, int]:
+    """Return when the record or the results of each saved run were last written, by id."""
+    # Without `Path`, which would take most of the time for hundreds of runs.
+    runs = str(out / "runs")
+    stamps = {
+        name: max(get_mtime(f"{runs}/{name}/{RUN_FILE}"), get_mtime(f"{runs}/{name}/{RESULTS_FILE}"))
+        for name in list_run_ids(out)
+    }
+    return {name: stamp for name, stamp in stamps.items() if stamp}
+
+
+def get_mtime(file: Path | str) -> int:
+    """When the file was written, in nanoseconds; 0 if there is none."""
+    try:
+        return os.stat(file).st_mtime_ns  # noqa: PTH116 - see `read_stamps`
+    except OSError:
+        return 0
+
+
+def get_main_folder(out: Path) -> Path:
+    """Return ``out``, or for the folder of a schedule, the folder of runs that contains it."""
+    main = out.parent.parent
+    return main if out.parent.name == SCHEDULES and (main / "runs").is_dir() else out
+
+
+def list_related_folders(out: Path) -> list[Path]:
+    """Return the other folders of runs that share their histories with ``out``."""
+    main = get_main_folder(out)
+    return [folder for folder in (main, *sorted(main.glob(f"{SCHEDULES}/*/"))) if folder != out]
+
+
 def find_unrecorded_run(out: Path) -> str:
     """Return the id of the newest run if it could not write a record, or else ""."""
     newest = next(iter(_list_run_folders(out)), None)
     return newest.name if newest and newest not in list_saved_runs(out)[:1] else ""
 
 
-def _list_run_folders(out: Path) -> list[Path]:
+def list_run_ids(out: Path) -> list[str]:
+    """Return the ids of all run folders, newest first, including empty ones."""
     with contextlib.suppress(OSError):
-        return sorted(
-            (folder for folder in (out / "runs").iterdir() if _RUN_ID.fullmatch(folder.name)), reverse=True
-        )
+        return sorted(filter(_RUN_ID.fullmatch, os.listdir(out / "runs")), reverse=True)  # noqa: PTH208 - only names
     return []
+
+
+def _list_run_folders(out: Path) -> list[Path]:
+    return [out / "runs" / name for name in list_run_ids(out)]

@@ -8,6 +8,7 @@ from clusterspec.core.findings.excerpts import read_excerpts, read_notes
 from clusterspec.reports.record.model import Cause
 
 _LINE_LENGTH = 360
+_REVISION_NOTE = "It began "
 # 2030/01/02 03:04:05    [2030-01-02T03:04:05.678Z]    E0102 03:04:05.678901 1 main.go:3]
 _LEADING_TIME = re.compile(
     r"^\[?\d{4}[-/]\d\d[-/]\d\d[T ][\d:.,]+(?:Z| UTC| ?[+-]\d\d:?\d\d)?\]? (?:- )?|^[EWIF]\d{4} [\d:.]+ \d+ \S+\] "
@@ -46,7 +47,12 @@ def split_message(cause: Cause, shorten: Callable[[str], str]) -> tuple[str, lis
 def list_notes(cause: Cause, shorten: Callable[[str], str]) -> list[str]:
     """Return the shortened notes. A known change replaces the note on the revision with which the failure began."""
     notes = read_notes(cause.evidence)
-    return [shorten(note) for note in notes if not (cause.change and note.startswith("It began "))]
+    return [shorten(note) for note in notes if not (cause.change and note.startswith(_REVISION_NOTE))]
+
+
+def has_revision_note(cause: Cause) -> bool:
+    """Whether a note names the revision with which the failure began."""
+    return any(note.startswith(_REVISION_NOTE) for note in read_notes(cause.evidence))
 
 
 def _shorten_line(line: str) -> str:

@@ -8,7 +8,9 @@ from collections.abc import Iterator, Sequence
 from clusterspec.core import text
 from clusterspec.reports.evaluation.digest import Digest
 from clusterspec.reports.evaluation.roots import RootCause
+from clusterspec.reports.evaluation.states import ScenarioState
 from clusterspec.reports.record.model import Cause
+from clusterspec.reports.record.past import PastProblem
 from clusterspec.reports.text import page_failure
 from clusterspec.reports.text.console import shorten_message
 
@@ -24,6 +26,14 @@ def describe_outage(root_causes: Sequence[RootCause]) -> str:
     """Return a sentence that lists the hosts that are down for users, or "" if there are none."""
     hosts = list(dict.fromkeys(host for root in root_causes for host in root.affects))
     return f"Down for users: {text.join_with_and(hosts)}." if hosts else ""
+
+
+def describe_still_red(groups: Sequence[tuple[PastProblem, Sequence[ScenarioState]]]) -> str:
+    """Return a sentence about the failures of other runs that nothing has cleared, or "" if there are none."""
+    if hosts := list(dict.fromkeys(host for problem, _ in groups for host in problem.affects)):
+        return f"Down for users when last tested: {text.join_with_and(hosts)}."
+    count = len({state.id for _, states in groups for state in states})
+    return f"{text.pluralize(count, 'scenario')} {'is' if count == 1 else 'are'} still red." if count else ""
 
 
 def format_cause_line(root: RootCause) -> str:

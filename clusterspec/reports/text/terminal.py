@@ -6,6 +6,7 @@ from typing import Any
 from clusterspec.core import text
 from clusterspec.reports.evaluation import changes, trends
 from clusterspec.reports.evaluation.findings import is_among
+from clusterspec.reports.evaluation.states import build_table
 from clusterspec.reports.record import chapters
 from clusterspec.reports.record.model import RED, Incident, Verdict
 from clusterspec.reports.record.past import PastRun
@@ -44,14 +45,12 @@ def format_comparison(
         "Findings that only one run checked for": [*map(str, findings.unknown)],
         "Broke": [*_format_by_cause(causes, names, incidents)],
         "Recovered": format_names(changes.find_flipped(then.verdicts, now.verdicts, green=True)),
-        "New scenarios": format_names(
-            scenario_id for scenario_id in now.verdicts if scenario_id not in then.verdicts
-        ),
+        "New scenarios": format_names(name for name in now.verdicts if not then.has_in_specification(name)),
         "Removed scenarios": format_names(
             scenario_id for scenario_id in then.verdicts if scenario_id not in now.verdicts
         ),
-        "Versions": changes.diff_values(then.versions, now.versions),
-        "Inventory": changes.diff_values(then.settings, now.settings),
+        "Versions": changes.diff_versions(then, now),
+        "Inventory": changes.diff_settings(then, now),
         "Cluster": changes.diff_objects(then.objects, now.objects) if objects is None else objects,
         "Much slower": [
             *_list_slowdowns(then.measured, now.measured, {}),
@@ -117,9 +116,11 @@ def _list_slowdowns(
 def _describe_state(scenario: str, runs: Sequence[PastRun]) -> str:
     """Describe a scenario's latest verdict, and when it started failing or last failed."""
     relevant_runs = [run for run in runs if scenario in run.verdicts]
-    now = relevant_runs[0].verdicts[scenario]
-    if now in RED:
-        since = trends.describe_failure_streak(scenario, relevant_runs[1:])
+    if (state := build_table(runs).states.get(scenario)) is None:
+        return "It was removed from the specification."
+    now = state.verdict
+    if state.is_red:
+        since = trends.describe_failure_streak(state.failures[1:], is_first=not relevant_runs[1:])
     elif last := next((run.started for run in relevant_runs if run.verdicts[scenario] in RED), ""):
         since = f"Last failed on {text.format_display_time(last)}."
     else:

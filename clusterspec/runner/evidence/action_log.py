@@ -66,10 +66,12 @@ class ActionLog:
                     )
 
     def explain_failure(self, windows: Iterable[tuple[str, Window]]) -> None:
-        """Attach the events and the accessibility tree of each labelled window, and let the step quote the errors."""
+        """Attach the requests, events and accessibility tree of each window, and let the step quote the errors."""
         self.capture_result()
         relevant_events: list[activity.PageEvent] = []
         for label, window in windows:
+            if requests := window.activity.format_requests():
+                self._log.attach(f"requests of {label}, in order", requests)
             if events := window.activity.collect_events():
                 self._log.attach(f"alerts and failed requests of {label}", activity.format_timeline(events))
                 relevant_events += window.activity.select_relevant(events)

@@ -44,6 +44,7 @@ from clusterspec.runner.evidence.redactor import get_redactor
 from clusterspec.runner.fixtures import drills, repository
 from clusterspec.runner.scheduling.ordering import get_shared_state
 from clusterspec.runner.scheduling.shared import SelectedScenario
+from clusterspec.target import rebuild_journal
 from clusterspec.target.inventory.write import flatten_inventory
 from clusterspec.target.target import Target
 lazy from clusterspec.check.diagnosis.causes import RootCauseMatcher
@@ -116,7 +117,8 @@ class Recording:
         tags_by_id = _load_scenario_tags(config) if selected else {}
         unpinned, obsolete_pins = pins.find_outdated(config, tags_by_id)
         postponed = (*deferred, *(pins.find_postponed(config) if unpinned else ()))
-        omitted_count = len(tags_by_id.keys() - {*postponed, *(entry.scenario.id for entry in selected)})
+        selected_ids = {entry.scenario.id for entry in selected}
+        omitted_count = len(tags_by_id.keys() - {*postponed, *selected_ids})
         has_cluster, is_check = inventory.cluster.provider != "none", check_mode.is_check(config)
         self._settings = {} if is_repository_run else flatten_inventory(inventory)
         self._pending_smoke = {
@@ -137,6 +139,12 @@ class Recording:
             command=options.format_command_line(config),
             selection=options.describe_selection(config) if omitted_count else "",
             left_out=omitted_count,
+            suites=_list_suite_names(config) if selected else (),
+            unselected={
+                name: next(iter(profiles_for_tags(tags)), "")
+                for name, tags in tags_by_id.items()
+                if name not in selected_ids
+            },
             pins={name: pin for name, pin in expected_results.items() if name not in deferred},
             unpinned=unpinned,
             vanished=obsolete_pins,
@@ -210,6 +218,7 @@ class Recording:
             lambda run: replace(
                 run,
                 identity=target.identity,
+                predecessors=rebuild_journal.list_predecessors(target.identity),
                 stand_ins=(*substitutes, *_list_repository_stand_ins(self._config)),
                 limits=tuple(dict.fromkeys((*run.limits, *vantage_limits))),
                 versions={**run.versions, **images},
@@ -436,6 +445,14 @@ def _load_scenario_tags(config: pytest.Config) -> dict[str, frozenset[str]]:
         for name, tags in tags_by_id.items()
         if has_repository or repository.PROFILE not in profiles_for_tags(tags)
     }
+
+
+def _list_suite_names(config: pytest.Config) -> tuple[str, ...]:
+    """Name the sets of features that `_load_scenario_tags` reads."""
+    names = [
+        f"own: {suite.root.name}" if suite.own else "built-in" for suite in layout.list_active_suites(config)
+    ]
+    return (*names, *([] if repository.get_repository_source(config) is None else ["repository checks"]))
 
 
 def _list_repository_stand_ins(config: pytest.Config) -> tuple[StandIn, ...]:

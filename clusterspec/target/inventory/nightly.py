@@ -123,7 +123,9 @@ class Nightly(Table):
     metrics: kinds.Folder | None = None
     """node_exporter's textfile collector directory, which receives the metrics of the latest run"""
     pages: kinds.Folder | None = None
-    """a directory that receives a copy of the report, such as a web root or a mounted share"""
+    """a directory that receives a copy of the reports and their evidence, such as a web root or a mounted share"""
+    report_url: kinds.WebUrl | None = None
+    """the address at which `pages` is served, or else the cluster's folder in `bucket`; notifications link to it"""
     bucket: Bucket | None = None
     """an S3 bucket that receives a copy of the report"""
     notifications: kinds.Text | None = None

@@ -8,6 +8,8 @@ from dataclasses import dataclass
 from pathlib import Path
 
 from clusterspec.core import text
+from clusterspec.reports.evaluation.changes import precedes
+from clusterspec.reports.evaluation.states import build_table
 from clusterspec.reports.record import history, store
 from clusterspec.reports.record.model import Run, Verdict
 from clusterspec.reports.record.past import PastRun
@@ -25,16 +27,18 @@ class FailureOnset:
     Attributes:
         good: The last run that did not have the failure and has a fingerprint, which is `before`.
         bad: The first run with the failure, or None if that is the current run.
+        passed_at: When the scenario last passed, or "". This can be after `before` was taken.
 
     """
 
     good: PastRun
     before: Fingerprint
     bad: PastRun | None = None
+    passed_at: str = ""
 
 
 class PastRuns:
-    """The saved runs that precede `run`, except runs with injected faults.
+    """The history of a cluster before `run`.
 
     `out` is the directory of saved runs, and `now` is the fingerprint of the current run.
     """
@@ -42,10 +46,16 @@ class PastRuns:
     def __init__(self, out: Path, run: Run, now: Fingerprint) -> None:
         self._runs_dir, self._run, self.now = out, run, now
         self._fingerprints: dict[str, Fingerprint | None] = {}
-        earlier_runs = history.query_index(
-            out, lambda index: index.runs(run.cluster, run.target, before=run.id), before=run.id
-        )
-        self._runs: Sequence[PastRun] = [past for past in earlier_runs if not past.faults]
+        self._runs: Sequence[PastRun] = [
+            past for past in history.load_cluster_runs(out, run) if past.id < run.id
+        ]
+        self._folders = {past.id: history.locate_run(out, past) for past in self._runs}
+        self._table = build_table(self._runs)
+
+    def _get_last_pass_time(self, scenario: str) -> str:
+        """Return when a scenario last passed, or "" if it never did."""
+        state = self._table.states.get(scenario)
+        return state.get_time(state.last_pass) if state and state.last_pass else ""
 
     def onset(
         self, scenario: str, was_absent: Callable[[PastRun], bool], was_there: Callable[[PastRun], bool]
@@ -62,7 +72,7 @@ class PastRuns:
                 continue
             if was_absent(past):
                 if before := self._load_fingerprint(past.id):
-                    return FailureOnset(past, before, bad)
+                    return FailureOnset(past, before, bad, self._get_last_pass_time(scenario))
                 is_failure_continuous = False
             elif was_there(past) and is_failure_continuous:
                 bad = past
@@ -75,11 +85,13 @@ class PastRuns:
         return (self._load_fingerprint(onset.bad.id) if onset.bad else None) or self.now
 
     def narrow_change(self, changed: Difference, onset: FailureOnset) -> Difference | None:
-        """Narrow a change to the closest runs before and after it; None if it came after the failure.
+        """Narrow a change to the closest runs before and after it; None if it came after the failure or before a pass.
 
         `first` becomes the newest fingerprint without the change, and `last` the oldest with its final state. All kinds
         of runs count, so per-commit checks narrow the range between two nightly runs.
         """
+        if precedes(changed.at, onset.passed_at):
+            return None
         ref, last = changed.object, self.now
         until = self._run.id
         if onset.bad and (first_failing := self._load_fingerprint(onset.bad.id)):
@@ -104,7 +116,8 @@ class PastRuns:
     def _load_fingerprint(self, run_id: str) -> Fingerprint | None:
         """Load a run's fingerprint; None if the cluster has since been rebuilt, which changes everything."""
         if run_id not in self._fingerprints:
-            fingerprint = files.load_run_fingerprint(store.run_folder(self._runs_dir, run_id))
+            folder = self._folders.get(run_id) or store.run_folder(self._runs_dir, run_id)
+            fingerprint = files.load_run_fingerprint(folder)
             self._fingerprints[run_id] = (
                 fingerprint if fingerprint and fingerprint.cluster == self.now.cluster else None
             )

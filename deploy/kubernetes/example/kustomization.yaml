@@ -9,6 +9,9 @@ resources:
 - rights.yaml
 # Review and enable this file, or add --profile=smoke to the CronJob. Otherwise every nightly result is unknown.
 # - wide-rights.yaml
+# Enable these lines to serve the reports through the Service clusterspec-pages.
+# components:
+# - ../pages
 configMapGenerator:
 - name: clusterspec-inventory
   namespace: clusterspec

@@ -1,7 +1,6 @@
 """Look at pages in Chromium: screenshots, and the rules of axe-core for keyboards and screen readers.
 
-    npm install --prefix /tmp/axe axe-core
-    python -m tests.unit.reports.pictures PAGE… --to=FOLDER --axe=/tmp/axe/node_modules/axe-core/axe.min.js
+    python -m tests.unit.reports.pictures PAGE… --to=FOLDER
 
 Exit status 1 if a rule is violated.
 """
@@ -15,9 +14,10 @@ from pathlib import Path
 from typing import Any
 
 from playwright.sync_api import Browser, Page, sync_playwright
+lazy from axe_playwright_python.sync_playwright import Axe
 
 HEIGHT = 900
-PLACES = tuple((width, scheme) for width in (1300, 400) for scheme in ("light", "dark"))
+PLACES = tuple((width, scheme) for width in (1280, 390) for scheme in ("light", "dark"))
 
 
 @contextmanager
@@ -44,10 +44,9 @@ def shown(browser: Browser, page: Path, width: int, scheme: Any = "light") -> It
         yield window
 
 
-def violations(window: Page, axe: Path) -> list[str]:
+def violations(window: Page) -> list[str]:
     """The violated rules of axe-core, each with its weight and the first element."""
-    window.add_script_tag(path=axe)
-    found = window.evaluate("axe.run()")
+    found = Axe().run(window, options={"resultTypes": ["violations"]}).response
     if not found["passes"]:
         raise RuntimeError("axe-core has checked nothing")
     return [f"{each['id']} ({each['impact']}): {each['nodes'][0]['html']}" for each in found["violations"]]
@@ -58,7 +57,6 @@ def main() -> int:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("pages", nargs="+", type=Path)
     parser.add_argument("--to", type=Path, help="folder for the screenshots")
-    parser.add_argument("--axe", type=Path, help="axe.min.js")
     given = parser.parse_args()
     wrong = 0
     with chromium() as browser:
@@ -67,7 +65,7 @@ def main() -> int:
                 with shown(browser, page, width, scheme) as window:
                     if given.to:
                         window.screenshot(path=given.to / f"{page.stem}-{width}-{scheme}.png")
-                    found = violations(window, given.axe) if given.axe else []
+                    found = violations(window)
                 wrong += len(found)
                 print(f"{page} {width} {scheme}: {'; '.join(found) or 'nothing violated'}")  # noqa: T201
     return 1 if wrong else 0

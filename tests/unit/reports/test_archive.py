@@ -51,7 +51,10 @@ def test_pruning_removes_evidence_first_and_verdicts_later(tmp_path: Path) -> No
     archive.prune_runs(tmp_path, verdicts=4, evidence=2)
     assert [each.name for each in store.list_saved_runs(tmp_path)] == list(map(named, (5, 4, 3, 2)))
     assert [each.name for each in store.list_run_folders(tmp_path)] == list(map(named, (5, 4)))
-    assert [each.name for each in (tmp_path / "runs" / named(2)).iterdir()] == [store.RESULTS_FILE]
+    assert {each.name for each in (tmp_path / "runs" / named(2)).iterdir()} == {
+        store.RESULTS_FILE,
+        "index.html",
+    }
     assert [each.green for each in indexed(tmp_path)] == [True] * 4
 
 

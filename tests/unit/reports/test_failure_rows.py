@@ -45,7 +45,7 @@ def list_rows(source: str) -> list[str]:
     return re.findall(r'<li class="failure .*?</li>', source, re.DOTALL)
 
 
-def test_a_failure_row_shows_feature_step_values_and_screenshot_before_the_cause(tmp_path: Path) -> None:
+def test_a_failure_row_shows_feature_step_values_and_screenshot_after_the_cause(tmp_path: Path) -> None:
     source = rendered(
         run(make_journey(tmp_path, warnings=(WARNING,), clean_up="the draft u1 is left")), tmp_path
     )
@@ -53,11 +53,13 @@ def test_a_failure_row_shows_feature_step_values_and_screenshot_before_the_cause
     assert " ".join(Page(row.replace("</d", " </d")).text.split()) == (
         'fail: Mail: Alice sends a mail Step Then she sees "Sent" features/dns/made.feature:9 '
         "Expected the page shows 'Sent' Observed alert: SMTP error 451 Clean-up the draft u1 is left "
-        "Cause Pod mail/imap-0 CrashLoopBackOff"
+        "Cause Pod mail/imap-0 CrashLoopBackOff Since 2025-12-10 21:04 UTC. No saved run has a pass. "
+        "Rerun clusterspec lab run 'steps/made.py::Alice sends a mail' "
+        "steps/made.py::Alice sends a mail Permanent link"
     )
     assert [uri[:15] for uri in Page(row).sources] == ["data:image/png;"]
     assert Page(source).headings[0] == ("h1", "Red:“Mail” fails.")
-    assert source.index(row) < source.index('id="cause-1"') < source.index("Node n1")
+    assert source.index('id="cause-1"') < source.index(row) < source.index("Node n1")
     assert '<details><summary><h2 id="warnings-title">1 unrelated warning' in source
 
 
@@ -83,8 +85,8 @@ def test_screenshots_of_actions_are_beside_their_steps_and_failures_take_precede
     (pictured,) = re.findall(r'<li class="step pass pictured">.*?</li>', source, re.DOTALL)
     assert "data:image/jpeg;base64," in pictured
     assert source.index(pictured) > source.index("<h4>Alice sends a mail")
-    assert "Too large for this page; see evidence/passes" in source
-    assert "evidence/alice-sends-a-mail" in list_rows(source)[0]
+    assert '<a href="./evidence/passes' in source
+    assert '<a href="./evidence/alice-sends-a-mail' in list_rows(source)[0]
 
 
 @pytest.mark.parametrize(

@@ -29,7 +29,6 @@ def night(cluster: str, day: int, verdict: Verdict = PASS, **more: object) -> Ru
 def shown(out: Path) -> str:
     assert main(["report", "fleet", "--run-dir", str(out)]) == 0
     page = Page((out / "fleet.html").read_text())
-    assert page.tags["script"] == 0
     return " ".join(page.text.split())
 
 
@@ -50,9 +49,9 @@ def test_red_and_stale_clusters_are_listed_first_with_their_cause(tmp_path: Path
     )
 
 
-def test_unfinished_runs_and_runs_with_faults_are_ignored(tmp_path: Path) -> None:
+def test_unreached_scenarios_and_runs_with_faults_are_ignored(tmp_path: Path) -> None:
     save(tmp_path, night("berlin", 3))
-    save(tmp_path, night("berlin", 4, FAIL, finished=""))
+    save(tmp_path, night("berlin", 4, Verdict.NOT_RUN, finished=""))
     save(tmp_path, night("berlin", 5, FAIL, faults=("api_down",)))
     assert "No cluster is red 1 green cluster" in shown(tmp_path)
 
@@ -64,9 +63,9 @@ def test_a_cluster_links_to_its_report(tmp_path: Path) -> None:
     assert f'<a href="runs/{saved.name}/index.html">berlin</a>' in (tmp_path / "fleet.html").read_text()
 
 
-def test_the_fleet_page_shows_a_notice_if_no_run_has_finished(tmp_path: Path) -> None:
-    save(tmp_path, night("berlin", 3, finished=""))
-    assert "No run has finished yet" in shown(tmp_path)
+def test_the_fleet_page_shows_a_notice_if_no_run_has_a_result(tmp_path: Path) -> None:
+    save(tmp_path, run(scenario("a", Verdict.NOT_RUN), finished=""))
+    assert "No run has a result yet" in shown(tmp_path)
 
 
 def test_an_unwritable_fleet_page_gives_a_one_line_error(

@@ -11,7 +11,7 @@ import pytest
 from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.reports.publish import write_reports
 from clusterspec.reports.record import history, store
-from clusterspec.reports.record.history import History, query_index
+from clusterspec.reports.record.history import History, list_runs
 from clusterspec.reports.record.model import Observation, Phase, Run, Verdict
 from clusterspec.reports.record.past import PastRun
 from tests.unit.reports.made import at, earlier, phases, run, save, scenario, step
@@ -28,7 +28,7 @@ def published(out: Path, made: Run) -> Path:
 
 
 def indexed(out: Path) -> list[PastRun]:
-    return query_index(out, lambda index: index.runs("test-cluster", "lab"))
+    return list_runs(out)
 
 
 def test_the_index_matches_the_saved_results(tmp_path: Path) -> None:
@@ -94,7 +94,7 @@ def test_an_index_of_another_version_is_rebuilt(tmp_path: Path) -> None:
     indexed(tmp_path)
     rows = sqlite3.connect(tmp_path / history.FILE)
     with rows:
-        rows.execute("alter table runs rename column sentence to other")
+        rows.execute("alter table runs rename column facts to other")
         rows.execute("pragma user_version = 99")
     rows.close()
     assert len(indexed(tmp_path)) == 1
@@ -144,7 +144,7 @@ def test_texts_that_runs_have_in_common_are_stored_once(tmp_path: Path) -> None:
 def test_text_with_control_characters_and_sql_is_indexed_safely(tmp_path: Path) -> None:
     text = "\udc80 \x00 \u202e'; drop table runs; --"
     published(tmp_path, run(scenario(text), cluster=text, phases=(Phase(text, text),), versions={text: text}))
-    assert len(query_index(tmp_path, lambda index: index.places())) == 1
+    assert len(list_runs(tmp_path)) == 1
 
 
 def test_the_index_returns_400_runs_of_300_scenarios(tmp_path: Path) -> None:
@@ -152,5 +152,5 @@ def test_the_index_returns_400_runs_of_300_scenarios(tmp_path: Path) -> None:
     index = History(tmp_path, ":memory:")
     for number in range(400):
         index.add(replace(many, id=f"2025{number:04d}T030000Z-0000"))
-    assert len(index.runs("test-cluster", "lab")) == 400
+    assert len(index.runs()) == 400
     index.close()

@@ -394,7 +394,7 @@ def test_changes_since_the_last_green_run_are_listed() -> None:
     assert changes.appeared == ("steps/made.py::new",)
     assert changes.vanished == ()
     assert changes.versions == ("etcd: 3.5.16 → 3.5.17",)
-    assert [each.id for each in changes.runs] == [GREEN_PAST.id, RED_PAST.id]
+    assert [each.id for each in result.before.runs] == [RED_PAST.id, GREEN_PAST.id]
 
 
 def test_a_removed_scenario_is_reported_unless_the_run_was_filtered() -> None:
@@ -403,8 +403,10 @@ def test_a_removed_scenario_is_reported_unless_the_run_was_filtered() -> None:
     assert evaluate_run(run(HOLDS, selection="-k x"), history).changes.vanished == ()
 
 
-def test_a_filtered_green_run_is_not_a_baseline() -> None:
-    assert evaluate_run(run(HOLDS), [earlier(replace(GREEN_PAST, selection="-k x"))]).changes.since is None
+def test_a_filtered_green_run_is_the_baseline_only_of_its_own_scenarios() -> None:
+    history = [earlier(replace(GREEN_PAST, selection="-k x"))]
+    assert evaluate_run(run(HOLDS), history).changes.since.id == GREEN_PAST.id
+    assert evaluate_run(run(scenario("other")), history).changes.since is None
 
 
 def test_a_failure_states_how_long_the_scenario_has_been_red() -> None:
@@ -412,7 +414,7 @@ def test_a_failure_states_how_long_the_scenario_has_been_red() -> None:
     assert evaluate_run(now, []).failures[0].since == ""
     assert (
         evaluate_run(now, [earlier(GREEN_PAST)]).failures[0].since
-        == "New: it was not red in the previous run."
+        == "New: it was not red in its previous run."
     )
     assert evaluate_run(now, [earlier(RED_PAST), earlier(GREEN_PAST)]).failures[0].since == (
         "Red for 2 runs, since 2025-12-10 20:04:11 UTC."

@@ -18,8 +18,8 @@ from clusterspec.reports.live import LivePage
 from clusterspec.reports.pages import unfinished
 from clusterspec.reports.pages.unfinished import Bootstrap
 from clusterspec.reports.record import history, store
-from clusterspec.reports.record.model import Phase, Run, Scenario, Verdict
-from clusterspec.reports.record.recorder import NOT_REACHED, UNFINISHED, Recorder
+from clusterspec.reports.record.model import NOT_REACHED, UNFINISHED, Phase, Run, Scenario, Verdict
+from clusterspec.reports.record.recorder import Recorder
 from tests.unit.reports.made import BEGAN, at, every_verdict, phases, run, scenario
 from tests.unit.reports.test_documents import HOSTILE, hostile
 from tests.unit.reports.test_page import Page

@@ -87,9 +87,9 @@ def test_a_broken_record_of_an_earlier_run_does_not_hinder_a_later_one(out: Path
     assert main(["report", str(out / NEWER.id)]) == 1
 
 
-def test_the_history_has_only_runs_of_the_same_target(out: Path) -> None:
+def test_without_identities_the_history_has_only_runs_of_the_same_inventory(out: Path) -> None:
     save(out, replace(OLDER, id="20251208T210411Z-0003", target="live"))
-    assert [each.id for each in publish.load_past_runs(out, NEWER)] == [OLDER.id]
+    assert [each.id for each in publish.evaluate_with_history(out, NEWER).before.runs] == [OLDER.id]
 
 
 def test_partial_runs_and_other_files_are_ignored(out: Path) -> None:

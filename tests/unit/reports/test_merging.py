@@ -29,7 +29,7 @@ def test_shards_are_merged_into_one_run(tmp_path: Path) -> None:
     assert (found.id, found.selection, found.left_out, found.seconds) == (FIRST, "", 0, 90.0)
     assert found.versions == {"a": "1", "b": "2"}
     assert not evaluate_run(found).red
-    (past,) = history.query_index(tmp_path, lambda index: index.runs(found.cluster, found.target))
+    (past,) = history.list_runs(tmp_path)
     assert len(past.verdicts) == 2
     assert merging.merge(tmp_path, parts, "") == found, "a second merge replaces the first"
     assert [each.name for each in store.list_run_folders(tmp_path)] == [FIRST]

@@ -62,10 +62,10 @@ def test_the_sections_are_in_order_from_verdict_to_run_details(page: str) -> Non
 def test_changes_since_the_last_green_run_are_on_the_page(page: str) -> None:
     changes = page[page.index('id="changes"') : page.index('id="specification"')]
     for said in (
-        "Since the last green run, 2025-12-04",
+        "the last green run, 2025-12-04",
         "kubernetes: v1.36.2 → v1.36.3",
         "dns.refresh: 20s → 10s",
-        "Recovered since the previous run",
+        "Recovered",
         "No DNS record in the zone has a private address",
         "Flapping",
         "serial within the refresh interval",

@@ -11,11 +11,12 @@ from pathlib import Path
 import pytest
 
 from clusterspec.core.redaction.redactor import Redactor
+from clusterspec.reports import publish
 from clusterspec.reports.evaluation.run_evaluation import evaluate_run
-from clusterspec.reports.pages import html, specification
+from clusterspec.reports.pages import html
 from clusterspec.reports.record.attachments import AttachmentWriter
 from clusterspec.reports.record.chapters import TITLES as CHAPTERS
-from clusterspec.reports.record.model import Attachment, Run, Verdict
+from clusterspec.reports.record.model import Attachment, Cause, Run, Verdict
 from tests.unit.reports.demonstration import demonstration
 from tests.unit.reports.made import at, earlier, every_verdict, phases, picture, pins, run, scenario, step
 from tests.unit.reports.test_documents import HOSTILE, hostile
@@ -31,6 +32,7 @@ class Page(HTMLParser):
         self.tags: Counter[str] = Counter()
         self.ids: list[str] = []
         self.links: list[str] = []
+        self.files: list[str] = []
         self.sources: list[str] = []
         self.handlers: list[str] = []
         self.headings: list[tuple[str, str]] = []
@@ -47,9 +49,12 @@ class Page(HTMLParser):
         assert len(given) == len(attrs), f"an attribute of <{tag}> twice"
         self.tags[tag] += 1
         self.ids += [given["id"] or ""] if "id" in given else []
-        # That page is written beside every report.
-        if (link := given.get("href", specification.PAGE)) != specification.PAGE:
-            self.links.append(link or "")
+        link = given.get("href") or ""
+        # `tests.unit.reports.links` follows the links to other files.
+        if link.startswith(("./", "../")) or link in publish.DOCUMENTS:
+            self.files.append(link)
+        elif "href" in given:
+            self.links.append(link)
         self.sources += [given["src"] or ""] if "src" in given else []
         self.handlers += [name for name in given if name.startswith("on")]
         self.opened += [given.get("id") or ""] if tag == "details" and "open" in given else []
@@ -140,12 +145,33 @@ def test_categories_are_in_roadmap_order() -> None:
     ]
 
 
-def test_categories_without_recorded_scenarios_are_listed() -> None:
-    said = Page(rendered(run(scenario("a")))).text
-    assert (
-        "No scenario was recorded for Bootstrap, Nodes, Networking, Storage, Certificates, Secrets, Identity"
-        in said
-    )
+def test_a_green_page_begins_with_what_was_not_tested_and_why() -> None:
+    lacking = [
+        scenario(
+            name, Verdict.UNSUPPORTED, tags=("requires:rebuild", "requires:power"), reason="no [tailnet]"
+        )
+        for name in "bc"
+    ]
+    unselected = {"worker-lost": "disruptive", "leader-lost": "disruptive", "d": "conformance"}
+    made = run(scenario("a"), *lacking, selection="-m smoke", suites=("built-in",), unselected=unselected)
+    source = rendered(made, history=(run(scenario("d", id="d"), id="20251209T030000Z-0001"),))
+    assert re.findall(
+        r'<li><a href="#untested-\d">(.*?)</a>(.*?)</li>', source.partition("</header>")[0]
+    ) == [
+        (
+            "2 scenarios",
+            " not selected: failover and other disruptive tests; none has a recent result from another run.",
+        ),
+        ("1 scenario", " not selected: conformance tests; all have a recent result from another run."),
+        ("2 scenarios", " unsupported: no [tailnet]."),
+    ]
+
+
+def test_known_failures_have_the_same_count_everywhere() -> None:
+    accepted = Cause("Pod a/b", "CrashLoopBackOff", accepted="until May")
+    source = rendered(run(scenario("a"), scenario("b", Verdict.FAIL, diagnosis=(accepted,))))
+    assert (source.count('title="1 known to fail"'), "<b>1</b> known to fail" in source) == (2, True)
+    assert ('title="1 fail"' in source, "badge fail" in source) == (False, False)
 
 
 def test_red_scenarios_are_expanded_and_passing_ones_are_collapsed(demo: tuple[str, Page]) -> None:
@@ -200,7 +226,7 @@ def test_history_and_changes_are_shown() -> None:
     green = replace(run(scenario("a"), scenario("gone")), id="20251209T030000Z-0001", started=at(-99_999))
     said = Page(rendered(run(scenario("a", Verdict.FAIL), scenario("b")), history=(green,))).text
     assert "Since the last green run, 2025-12-09 17:17:32 UTC." in said
-    assert "New: it was not red in the previous run." in said
+    assert "Last passed 2025-12-09 17:17" in said
     assert "Removed scenarios" in said
 
 
@@ -221,11 +247,11 @@ def test_attachments_are_embedded_or_explained_on_the_page(tmp_path: Path) -> No
     assert page.tags["b"] < 100
     for said in (
         "500 lines",
-        "See evidence/",
         "Not kept: 4.8 MiB",
         "The file no longer exists.",
     ):
         assert said in re.sub(r"\s+", " ", page.text)
+    assert {f"./{attachment.path}" for attachment in kept[:3]} <= {*page.files}
 
 
 def test_evidence_over_the_page_size_limit_is_referenced_and_not_embedded(
@@ -234,8 +260,25 @@ def test_evidence_over_the_page_size_limit_is_referenced_and_not_embedded(
     monkeypatch.setattr("clusterspec.reports.pages.view._PAGE_BUDGET", 6000)
     evidence = AttachmentWriter(tmp_path, Redactor())
     kept = tuple(evidence.attach("s", f"{i}.log", f"line {i}\n" * 1000) for i in range(2))
-    said = Page(rendered(run(scenario("a", attachments=kept)), tmp_path)).text
-    assert said.count("Too large for this page; see evidence/") == 1
+    page = Page(rendered(run(scenario("a", attachments=kept)), tmp_path))
+    assert ("line 0" in page.text, "line 1" in page.text, f"./{kept[1].path}" in page.files) == (
+        True,
+        False,
+        True,
+    )
+
+
+@pytest.mark.parametrize(("name", "media_type"), [("page.html", "text/html"), ("chart", "image/svg+xml")])
+def test_linked_evidence_cannot_run_a_script(tmp_path, name, media_type):
+    stored = AttachmentWriter(tmp_path, Redactor()).attach(
+        "s", name, "<script>alert(1)</script>" * 100, media_type
+    )
+    (tmp_path / "old.html").write_text("<script>alert(2)</script>")
+    made = run(scenario("a", attachments=(stored, Attachment("old", "text/html", path="old.html"))))
+    evidence = [
+        link for link in Page(rendered(made, tmp_path)).files if "index" not in link and link[0] == "."
+    ]
+    assert (evidence, stored.path[-4:]) == ([f"./{stored.path}", "./results.json"], ".txt")
 
 
 @pytest.mark.parametrize("text", HOSTILE.values(), ids=HOSTILE.keys())

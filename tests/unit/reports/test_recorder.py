@@ -18,8 +18,17 @@ from clusterspec.core.state import atomic
 from clusterspec.reports.record import recorder as module
 from clusterspec.reports.record import store
 from clusterspec.reports.record.attachments import AttachmentWriter
-from clusterspec.reports.record.model import Attachment, Observation, Phase, Run, Scenario, Verdict
-from clusterspec.reports.record.recorder import NOT_REACHED, UNFINISHED, Recorder
+from clusterspec.reports.record.model import (
+    NOT_REACHED,
+    UNFINISHED,
+    Attachment,
+    Observation,
+    Phase,
+    Run,
+    Scenario,
+    Verdict,
+)
+from clusterspec.reports.record.recorder import Recorder
 from tests.unit.reports.made import at, run, save, scenario, step
 
 ROOT = Path(__file__).parents[3]
@@ -62,7 +71,8 @@ def test_a_finished_run_is_evaluated_and_published(recorder: Recorder, tmp_path:
     judged = recorder.run_finished()
     assert not judged.red
     for name in ("index.html", "results.json", "junit.xml"):
-        assert (tmp_path / name).read_bytes() == (recorder.folder / name).read_bytes()
+        copy = (tmp_path / name).read_text().replace(f"./runs/{recorder.folder.name}/", "./")
+        assert copy == (recorder.folder / name).read_text()
     assert saved(tmp_path).finished.endswith("Z")
 
 

@@ -11,8 +11,7 @@ from clusterspec.core import paths
 from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.journeys.features.loading import load_tags_by_name
 from clusterspec.lab import stand_ins, variants
-from clusterspec.reports.evaluation.roadmap import State
-from clusterspec.reports.evaluation.roadmap import evaluate_lines as lines_of
+from clusterspec.reports.evaluation.roadmap import State, evaluate_lines
 from clusterspec.reports.evaluation.run_evaluation import evaluate_run, is_planned
 from clusterspec.reports.exports import results
 from clusterspec.reports.pages import html
@@ -44,6 +43,10 @@ environment = "production"
 production.directory = "https://acme.example:14000/dir"
 staging.directory = "https://acme-staging.example:15000/dir"
 """
+
+
+def lines_of(made, judged):
+    return evaluate_lines(made, judged, results.get_table(made, judged))
 
 
 def with_line(*names):
@@ -159,7 +162,7 @@ def test_the_roadmap_appears_in_the_record_the_results_and_the_page(tmp_path):
     source = html.render(made, evaluate_run(made), tmp_path, Redactor())
     assert "roadmap" in Page(source).ids
     assert "&lt;b&gt;A line" in source
-    assert "1 fail, 1 not in this run" in source
+    assert "1 fail, 1 in no run" in source
 
 
 @pytest.mark.parametrize(("ways", "shown"), [(("slow", "quick"), 2), (("slow", "left out"), 0)])

@@ -1,6 +1,7 @@
 """The pages for readers without access to the reports say whether it works, and nothing else."""
 
 import re
+from dataclasses import replace
 from pathlib import Path
 from xml.etree import ElementTree as ET
 
@@ -10,9 +11,9 @@ from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.reports.evaluation.run_evaluation import evaluate_run
 from clusterspec.reports.pages import status, templating
 from clusterspec.reports.record.chapters import TITLES
-from clusterspec.reports.record.model import Run, Verdict
+from clusterspec.reports.record.model import Cause, Run, Verdict
 from tests.unit.reports.demonstration import demonstration
-from tests.unit.reports.made import earlier, run, scenario
+from tests.unit.reports.made import at, earlier, run, scenario
 from tests.unit.reports.test_page import Page
 
 BEFORE = "20251209T210411Z-0001"
@@ -67,8 +68,8 @@ def test_each_tested_category_shows_its_state_and_pass_rate() -> None:
     )
     said = words(now, run(scenario("a"), scenario("b", chapter="nodes"), id=BEFORE))
     assert "1 of 2 parts has a problem" in said
-    assert "Nodes works 100 % of 2 tests DNS has a problem" in said
-    assert "50 % of 2 tests" in said
+    assert "Nodes works tested 2025-12-10 21:04 UTC 100 % of 2 tests DNS has a problem" in said
+    assert "since 2025-12-10 21:04 UTC 50 % of 2 tests" in said
     assert "Planned" not in said
 
 
@@ -81,8 +82,8 @@ def test_a_green_run_is_shown_as_working() -> None:
     ("other", "page", "label"),
     [
         ({"faults": ("api_down",)}, "Everything tested works", "1 scenario passes"),
-        ({"finished": ""}, "The newest test has no result DNS works", "no result"),
-        ({"interrupted": "Ctrl-C"}, "The newest test has no result DNS works", "no result"),
+        ({"finished": ""}, "1 of 1 part has a problem", "0 of 1 pass"),
+        ({"interrupted": "Ctrl-C"}, "1 of 1 part has a problem", "0 of 1 pass"),
         ({"selection": "-k a"}, "1 of 1 part has a problem", "0 of 1 pass"),
     ],
 )
@@ -96,7 +97,28 @@ def test_only_a_run_with_an_injected_fault_leaves_an_earlier_green_status(other,
 def test_an_unfinished_or_partial_run_does_not_clear_a_red_status(other) -> None:
     now, before = run(scenario("a"), **other), run(scenario("b", Verdict.FAIL), id=BEFORE)
     assert "1 of 1 part has a problem" in words(now, before)
-    assert badge(now, before) == "test-cluster: 0 of 1 pass"
+    assert badge(now, before) == "test-cluster: 1 of 2 pass"
+
+
+def test_an_unfinished_run_is_not_green_although_its_scenarios_passed_before() -> None:
+    now, before = run(scenario("a", Verdict.NOT_RUN), finished=""), run(scenario("a"), id=BEFORE)
+    assert "The newest test has no result DNS works" in words(now, before)
+    assert badge(now, before) == "test-cluster: no result"
+
+
+def test_a_known_failure_is_neither_green_nor_red() -> None:
+    accepted = Cause("Pod a/b", "CrashLoopBackOff", accepted="until May")
+    made = run(scenario("a"), scenario("b", Verdict.FAIL, diagnosis=(accepted,)))
+    assert "No new problem, but 1 known failure DNS 1 known failure" in words(made)
+    assert badge(made) == "test-cluster: 1 scenario passes, 1 known failure"
+
+
+def test_an_old_result_is_stale_and_not_counted() -> None:
+    old = run(scenario("b", chapter="nodes"), id=BEFORE, started=at(-30 * 3600))
+    now = run(scenario("a"), selection="-k a")
+    assert "Nodes worked tested 2025-12-09 15:04 UTC (stale) DNS works" in words(now, old)
+    assert badge(now, old) == "test-cluster: 1 scenario passes"
+    assert "stale" not in words(now, replace(old, started=at(-25 * 3600)))
 
 
 def test_the_status_has_no_result_until_the_first_run_finishes() -> None:

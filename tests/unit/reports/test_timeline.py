@@ -2,7 +2,15 @@
 
 from clusterspec.reports.pages.timeline import lay_out_builds
 from clusterspec.reports.record.model import Phase
-from tests.unit.reports.made import UNITS, at, phases
+from tests.unit.reports.made import UNITS, at, earlier, phases, run
+
+
+def test_the_time_that_a_lab_waits_for_artifacts_is_labelled_and_not_counted():
+    built = (Phase("01", "etcd", at(0), 10.0, "ready"), Phase("02", "dns", at(90), 10.0, "ready"))
+    (lab,), (real,) = (lay_out_builds(built, is_lab=is_lab) for is_lab in (True, False))
+    assert (lab.seconds, lab.paused, lab.pauses) == (20.0, 80.0, ((10.0, 80.0),))
+    assert (real.seconds, real.pauses) == (100.0, ())
+    assert earlier(run(phases=built, provider="lab")).measured["build"] == 20.0
 
 
 def test_builds_are_laid_out_separately_and_layers_keep_their_order() -> None:

@@ -9,7 +9,7 @@ from clusterspec.reports.evaluation.trends import (
     classify_trend,
     compute_fisher_p_value,
 )
-from clusterspec.reports.record.model import Verdict
+from clusterspec.reports.record.model import UNFINISHED, Verdict
 from tests.unit.reports.made import earlier, run, scenario
 
 R, G = True, False
@@ -67,5 +67,5 @@ def test_runs_that_did_not_evaluate_the_scenario_are_excluded_from_its_trend() -
     assert classify_scenario_trend(name, held).runs == 0
     assert classify_scenario_trend(name, held, Verdict.FAIL).runs == 14
     assert classify_scenario_trend(name, held, Verdict.NOT_RUN).runs == 0
-    stopped = earlier(run(scenario("a", Verdict.UNKNOWN), interrupted="Ctrl-C"))
+    stopped = earlier(run(scenario("a", Verdict.UNKNOWN, reason=UNFINISHED), interrupted="Ctrl-C"))
     assert classify_scenario_trend(name, [*held, stopped]).runs == 0

@@ -36,6 +36,7 @@ class Runs:
         versions = {"specification": f"0.2.0+c{self.saved}", **dict.fromkeys(images, "1")}
         usual = {"cluster": "lab", "provider": "lab", "roadmap": PLANS, "stand_ins": (FLANNEL, PEBBLE)}
         recorded = (scenario(each, verdict, id=each) for each, verdict in verdicts.items())
+        usual["selection"] = "-k some"
         folder = self.out / below / "runs" / name
         folder.mkdir(parents=True)
         made = run(*recorded, id=name, versions=versions, **usual | more)
@@ -106,6 +107,13 @@ def test_a_line_that_is_red_in_any_variant_is_red(runs, verdict, roadmap):
     runs.save(BOTH)
     assert runs.pods()[0] == "red"
     assert 'class="goal pass"' not in (runs.out / "roadmap.html").read_text()
+
+
+def test_two_clusters_with_one_name_are_two_places(runs):
+    existing = {"provider": "existing", "cluster": "home", "stand_ins": ()}
+    runs.save({"reach": PASS, "survive": FAIL}, identity="aaaaaaaa-1", **existing)
+    runs.save(BOTH, identity="bbbbbbbb-2", **existing)
+    assert (runs.pods()[0], set(runs.pods()[1])) == ("red", {"home (aaaaaaaa)", "home (bbbbbbbb)"})
 
 
 def test_the_newest_result_of_each_scenario_is_used(runs):

@@ -120,7 +120,7 @@ def _summarize_root_cause(snapshot: Snapshot, root: Finding, causes: Sequence[Ca
     if len(effects) > _EFFECTS_SHOWN:
         notes.append(f"it causes {len(effects) - _EFFECTS_SHOWN} more findings")
     if causes[0].change:
-        notes.append(f"just before: {causes[0].change}")
+        notes.append(f"{excerpts.CHANGE_PREFIX}{causes[0].change}")
     details = (
         context.resolve_identifiers(snapshot, root),
         context.quote_informative_effect(snapshot, root, effects),

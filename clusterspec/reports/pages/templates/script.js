@@ -1,26 +1,34 @@
-// Expands, collapses and filters scenarios, and names the run under the pointer. The page is complete without it.
+// Expands, collapses and filters scenarios, and opens the run under the pointer. The page is complete without it.
 (() => {
   "use strict";
-  const runs = (document.querySelector("[data-runs]")?.dataset.runs ?? "").split("|");
+  const list = document.querySelector("[data-runs]");
+  const runs = [...(list?.querySelectorAll("a") ?? [])];
+  const series = (list?.dataset.runs ?? "").split("|").map((positions) => positions.split(","));
+  const findBar = (strip, pointer) => {
+    const { left, width } = strip.getBoundingClientRect();
+    const cells = strip.viewBox.baseVal.width;
+    const at = Math.min(cells - 1, Math.max(0, Math.floor(((pointer.clientX - left) / width) * cells)));
+    const positions = series[strip.dataset.series] ?? [];
+    const bar = [...strip.children].find((path) => path.isPointInStroke(new DOMPoint(at + 0.5, 9.5)));
+    return { run: runs[positions[at - cells + positions.length]], verdict: bar?.getAttribute("class") };
+  };
   const tip = document.getElementById("tip");
-  document.addEventListener("pointerover", (event) => {
+  document.addEventListener("pointermove", (event) => {
     const strip = event.target.closest?.(".strip");
-    tip.hidden = !strip;
-    if (!strip) return;
-    const point = (pointer) => {
-      const { left, width, top } = strip.getBoundingClientRect();
-      const cells = strip.viewBox.baseVal.width;
-      const at = Math.min(cells - 1, Math.max(0, Math.floor(((pointer.clientX - left) / width) * cells)));
-      const here = new DOMPoint(at + 0.5, 9.5);
-      const bar = [...strip.children].find((path) => path.isPointInStroke(here));
-      const run = runs[at - cells + runs.length];
-      tip.textContent = run ? `${run}: ${bar?.getAttribute("class") ?? "not in this run"}` : "";
-      tip.hidden = !run;
-      tip.style.left = `${Math.min(pointer.clientX, innerWidth - tip.offsetWidth - 8)}px`;
-      tip.style.top = `${top - tip.offsetHeight - 6}px`;
-    };
-    strip.onpointermove = point;
-    point(event);
+    const { run, verdict } = strip ? findBar(strip, event) : {};
+    tip.hidden = !run;
+    if (!run) return;
+    tip.textContent = `${run.textContent}: ${verdict}`;
+    tip.style.left = `${Math.min(event.clientX, innerWidth - tip.offsetWidth - 8)}px`;
+    tip.style.top = `${strip.getBoundingClientRect().top - tip.offsetHeight - 6}px`;
+  });
+  document.addEventListener("click", (event) => {
+    const strip = event.target.closest?.(".strip");
+    const run = strip && findBar(strip, event).run;
+    if (!run) return;
+    event.preventDefault();
+    const scenario = strip.closest(".scenario");
+    location.href = scenario ? `${run.href}#${scenario.id}` : run.href;
   });
   const tools = document.getElementById("tools");
   const scenarios = [...document.querySelectorAll("details.scenario")];
@@ -62,28 +70,37 @@
     found.textContent = narrowed ? `${count} of ${scenarios.length} shown` : "";
   };
 
-  const reveal = () => {
+  const show = (state) => {
+    shown = state;
+    for (const button of buttons) button.setAttribute("aria-pressed", String(button.dataset.show === state));
+    apply();
+  };
+
+  const reveal = (hash) => {
     let id = "";
-    try { id = decodeURIComponent(location.hash.slice(1)); } catch { return; }
+    try { id = decodeURIComponent(hash.slice(1)); } catch { return; }
     const target = id && document.getElementById(id);
     if (!target) return;
     if (target.closest("[hidden]")) {
-      shown = "";
       search.value = "";
-      for (const button of buttons) button.setAttribute("aria-pressed", String(button.dataset.show === ""));
-      apply();
+      show("");
     }
     for (let at = target; at; at = at.parentElement) if (at.tagName === "DETAILS") at.open = true;
     target.scrollIntoView();
   };
 
-  for (const button of buttons) {
-    button.addEventListener("click", () => {
-      shown = button.dataset.show;
-      for (const other of buttons) other.setAttribute("aria-pressed", String(other === button));
-      apply();
-    });
-  }
+  for (const button of buttons) button.addEventListener("click", () => show(button.dataset.show));
+  // A link to the current fragment causes no hashchange, although a filter may have hidden its target since.
+  document.addEventListener("click", (event) => {
+    const link = event.target.closest?.('a[href^="#"]');
+    if (!link || event.defaultPrevented) return;
+    if (link.dataset.filter && link.hash === "#specification") show(link.dataset.filter);
+    reveal(link.hash);
+    if ("search" in link.dataset) {
+      event.preventDefault();
+      search.focus();
+    }
+  });
   let waiting = 0;
   search.addEventListener("input", () => {
     clearTimeout(waiting);
@@ -101,8 +118,8 @@
       search.focus();
     }
   });
-  window.addEventListener("hashchange", reveal);
+  window.addEventListener("hashchange", () => reveal(location.hash));
   tools.hidden = false;
-  reveal();
+  reveal(location.hash);
 })();
 place.restore();

@@ -92,7 +92,7 @@ def test_run_whose_types_were_renamed_keeps_its_stored_causes(stored):
 
 
 def test_history_lists_its_runs(stored):
-    listed = history.query_index(stored / "out", lambda index: index.runs("minimal-lab", "minimal"))
+    listed = history.list_runs(stored / "out")
     assert WRONG_GROUP in {run.id for run in listed}
 
 

@@ -117,7 +117,7 @@ def test_reevaluated_run_of_an_earlier_release_keeps_its_verdicts_and_causes(sto
 def test_runs_of_two_earlier_releases_share_one_history(tmp_path):
     out = unpacked(OLD, tmp_path) / "out"
     assert main(["report", "import", str(unpacked(OLDER, tmp_path) / "out"), f"--run-dir={out}"]) == 0
-    runs = history.query_index(out, lambda index: index.runs("home", "home"))
+    runs = history.list_runs(out)
     assert [each.verdicts[RED] for each in runs] == [Verdict.FAIL, Verdict.PASS] * 2
     assert [each.causes for each in runs] == [{RED: "etcd-quorum-lost"}, {}, {RED: "static-ip-lost"}, {}]
 
@@ -208,5 +208,5 @@ def test_history_index_with_a_newer_version_is_not_modified(tmp_path):
     with closing(sqlite3.connect(out / history.FILE)) as index:
         index.execute("pragma user_version = 99")
     before = (out / history.FILE).read_bytes()
-    assert len(history.query_index(out, lambda index: index.runs("home", "home"))) == 2
+    assert len(history.list_runs(out)) == 2
     assert (out / history.FILE).read_bytes() == before

@@ -168,5 +168,5 @@ def test_version_2_history_index_is_rebuilt_with_findings(tmp_path):
     index = sqlite3.connect(tmp_path / history.FILE)
     index.executescript("alter table runs drop column findings; pragma user_version = 2")
     index.close()
-    (past,) = history.query_index(tmp_path, history.History.latest)
+    (past,) = history.list_runs(tmp_path)
     assert [str(finding) for finding in past.findings] == ["Deployment wiki/web: CrashLoopBackOff"]
