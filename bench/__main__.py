@@ -2,8 +2,8 @@
 
 builds (the default) builds and removes labs, and measures the API outage after a power cut; transfers needs PowerDNS;
 decisions and deadlocks need --repository; logins, observability and websites need the --inventory of a running lab.
-first-login builds a lab unless it gets one. fleet simulates many clusters from a recorded run. check starts an API
-server of its own; snapshot and watch need none.
+first-login builds a lab unless it gets one. fleet and history simulate many runs from a recorded one. check starts an
+API server of its own; snapshot and watch need none.
 """
 
 import argparse
@@ -21,6 +21,7 @@ from bench import (
     deadlocks,
     decisions,
     fleet,
+    history,
     journey,
     logins,
     observability,
@@ -41,6 +42,7 @@ PARTS: Mapping[str, Callable[[argparse.Namespace], Iterator[Mapping[str, float]]
     "decisions": decisions.measure,
     "fleet": fleet.measure,
     "first-login": logins.first,
+    "history": history.measure,
     "journey": journey.measure,
     "logins": logins.measure,
     "observability": observability.measure,
@@ -60,7 +62,9 @@ def main() -> int:
     parser.add_argument(
         "--baseline-python", type=Path, help="a Python with pytest-bdd and pytest-playwright, for journey"
     )
-    parser.add_argument("--recorded", type=Path, help="recorded run for fleet (default: the newest)")
+    parser.add_argument(
+        "--recorded", type=Path, help="recorded run for fleet and history (default: the newest)"
+    )
     parser.add_argument("--clusters", type=int, default=1000, help="clusters to simulate (default: 1000)")
     parser.add_argument("--nights", type=int, default=90, help="nightly runs to simulate (default: 90)")
     parser.add_argument("--json", type=Path, help="also write the figures to this file")

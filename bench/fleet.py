@@ -88,7 +88,7 @@ def _simulate_run(out: Path, recorded: Path, number: int) -> Path:
     run = store.load(recorded)
     name = f"{start_time:%Y%m%dT%H%M%SZ}-{number:06x}"
     causes = [incident.slug for incident in run.incidents[:_CAUSES]]
-    scenarios = tuple(_fail_randomly(scenario, causes, rng) for scenario in run.scenarios)
+    scenarios = tuple(fail_randomly(scenario, causes, rng) for scenario in run.scenarios)
     simulated = replace(
         run,
         id=name,
@@ -97,16 +97,18 @@ def _simulate_run(out: Path, recorded: Path, number: int) -> Path:
         identity=f"identity-{number}",
         scenarios=scenarios,
     )
-    return _write_results(store.run_folder(out, name), simulated)
+    return write_results(store.run_folder(out, name), simulated)
 
 
-def _write_results(folder: Path, run: Run) -> Path:
+def write_results(folder: Path, run: Run) -> Path:
+    """Save only the results of a run, and return the folder."""
     document = json.dumps(results.build_document(run, evaluate_run(run)), ensure_ascii=False)
     atomic.write(folder / store.RESULTS_FILE, document.encode("utf-8", "backslashreplace"))
     return folder
 
 
-def _fail_randomly(scenario: Scenario, causes: list[str], rng: random.Random) -> Scenario:
+def fail_randomly(scenario: Scenario, causes: list[str], rng: random.Random) -> Scenario:
+    """Return the scenario, or rarely a failed copy."""
     if scenario.verdict is not Verdict.PASS or rng.random() >= _FAILURE_RATE:
         return scenario
     selected_causes = (rng.choice(causes),) if causes else ()

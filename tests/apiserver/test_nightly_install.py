@@ -132,6 +132,38 @@ def test_the_cronjob_is_applied_only_after_a_heartbeat(cluster, install, monkeyp
     assert {name for name in names(cluster, BINDINGS) if "clusterspec" in name} == {"clusterspec-read"}
 
 
+def test_pages_are_served_only_on_request_and_a_schedule_shares_their_volume(cluster, install):
+    succeeded, schedule = (
+        {"terminated": {"exitCode": 0}},
+        ("--profile=readonly", "--scenario=dns", "--every=5m"),
+    )
+    apps, network = (f"/apis/{group}/v1/namespaces/clusterspec" for group in ("apps", "networking.k8s.io"))
+    lists = (f"{apps}/deployments", f"{CORE}/services", f"{network}/networkpolicies", f"{network}/ingresses")
+    status, said = install(None, "--serve-pages", *schedule)
+    assert (status, "first install the nightly run with --serve-pages" in said) == (4, True), said
+
+    status, said = install(succeeded, "--serve-pages")
+    assert (status, "port-forward service/clusterspec-pages 8080:80" in said) == (0, True), said
+    assert install(succeeded, "--serve-pages", *schedule)[0] == 0
+    assert [names(cluster, path) for path in lists] == [*[{"clusterspec-pages"}] * 3, set()]
+    assert names(cluster, f"{CORE}/persistentvolumeclaims") == {"clusterspec-nightly"}
+    server = cluster.request("GET", f"{lists[0]}/clusterspec-pages")["spec"]["template"]
+    jobs = [
+        one["spec"]["jobTemplate"]["spec"]["template"]
+        for one in cluster.request("GET", f"{BATCH}/cronjobs")["items"]
+    ]
+    for pod in (server, *jobs):
+        (term,) = pod["spec"]["affinity"]["podAffinity"]["requiredDuringSchedulingIgnoredDuringExecution"]
+        assert term["labelSelector"]["matchLabels"].items() <= pod["metadata"]["labels"].items()
+        assert pod["spec"]["volumes"][0]["persistentVolumeClaim"] == {"claimName": "clusterspec-nightly"}
+    # The namespace enforces the restricted Pod Security Standard.
+    cluster.request("POST", f"{CORE}/serviceaccounts", {"metadata": {"name": "default"}})
+    cluster.request("POST", f"{CORE}/pods", {**server, "metadata": {"name": "server"}})
+
+    assert install(succeeded)[0] == 0
+    assert [names(cluster, path) for path in lists] == [set()] * 4
+
+
 def test_gate_runs_one_pod_of_the_cronjob_and_fails_when_it_fails(cluster, install):
     assert install({"terminated": {"exitCode": 0}}, "--shards=2")[0] == 0
     environment = {

@@ -15,6 +15,17 @@ _KINDS = {
     "planned": "planned features",
 }
 """What the scenarios of each profile are, starting with those that a reader would miss most."""
+_MISSING_CAPABILITY = "this target does not allow: "
+_ADVICE_BY_CAPABILITY = {
+    "throwaway": "they need a throwaway cluster (`--target=throwaway`)",
+    "units": "they inspect the units of a lab's build",
+    "rebuild": "they rebuild the cluster, which needs the lab or `--target=terraform`",
+    "second-bootstrap": "they repeat the bootstrap, which needs `rebuild.repeatable`",
+    "power": "they switch nodes off, which needs `capabilities.power`",
+    "processes": "they stop processes on the hosts, which only the lab allows",
+    "reboot": "they reboot a node, which needs `capabilities.reboot`",
+    "blackout": "they switch all nodes off, which needs `capabilities.blackout`",
+}
 
 
 @dataclass(frozen=True, slots=True)
@@ -42,7 +53,10 @@ def list_untested(run: Run, judged: RunEvaluation, table: StateTable) -> list[Un
     by_reason: dict[str, list[Scenario]] = {}
     for result in judged.results:
         if result.verdict is Verdict.UNSUPPORTED:
-            by_reason.setdefault(f"unsupported: {result.reason}", []).append(result.scenario)
+            advice = _ADVICE_BY_CAPABILITY.get(result.reason.removeprefix(_MISSING_CAPABILITY).rstrip("."))
+            by_reason.setdefault(f"unsupported: {f'{advice}.' if advice else result.reason}", []).append(
+                result.scenario
+            )
         elif result.verdict is Verdict.PLANNED:
             by_reason.setdefault("planned, and not required yet.", []).append(result.scenario)
     skipped = (Untested(why, tuple(scenarios)) for why, scenarios in by_reason.items())

@@ -1,12 +1,14 @@
 """Kustomize delivers a suite from Git to the CronJob, and a mounted suite has each feature once."""
 
+import shutil
 import subprocess
 
 import pytest
 import yaml
 
-from clusterspec.core import suites
+from clusterspec.core import paths, suites
 from clusterspec.journeys.features import feature_files
+from clusterspec.nightly.install.cronjob import PAGES_OPTION
 from clusterspec.testing import feature_of
 from tests.integration.nightly import git_suite
 from tests.integration.nightly.git_suite import MOUNT
@@ -73,3 +75,19 @@ def test_a_mounted_scenario_can_be_selected(folder, tmp_path):
     )
     assert process.returncode == 0, process.stdout + process.stderr
     assert "features/wiki.feature" in process.stdout
+
+
+def test_the_pages_component_adds_a_server_on_the_node_of_the_runs(folder):
+    assert "Deployment" not in {manifest["kind"] for manifest in git_suite.render_manifests(folder)}
+    shutil.copytree(paths.DEPLOY / "kubernetes/pages", folder / "pages")
+    with (folder / "kustomization.yaml").open("a") as file:
+        file.write("components: [pages]\n")
+    manifests = git_suite.render_manifests(folder)
+    by_kind, job = {manifest["kind"]: manifest for manifest in manifests}, git_suite.get_pod_spec(manifests)
+    server = by_kind["Deployment"]["spec"]["template"]["spec"]
+    assert ("Service" in by_kind, "Ingress" in by_kind) == (True, False)
+    assert job["containers"][0]["args"][-2:] == ["--profile=readonly", PAGES_OPTION]
+    assert (server["affinity"], server["volumes"][0]) == (
+        job["affinity"],
+        *(v for v in job["volumes"] if v["name"] == "runs"),
+    )

@@ -1,6 +1,7 @@
 """Frequent runs of a suite without a cluster, against an application that changes its user's password."""
 
 import os
+import re
 from base64 import b64encode
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -9,6 +10,7 @@ from clusterspec.reports.record import store
 from tests import warm
 from tests.unit.nightly.services import PUSH_TOKEN, services
 from tests.unit.probes.servers import Authority, serving
+from tests.unit.reports.links import find_broken_links
 
 OLD, NEW = "potato-of-last-year", "potato-of-this-year"
 INVENTORY = """
@@ -18,6 +20,7 @@ credentials = {{alice.file = "alice", wiki.file = "wiki"}}
 
 [nightly]
 metrics = "."
+report_url = "https://reports.example.org/home/"
 features.wiki = {{kind = "uptime-kuma", url = "{monitor}", credential = "wiki"}}
 """
 FEATURE = """@conformance
@@ -43,7 +46,7 @@ def test_a_refused_password_is_withheld_until_its_file_changes(tmp_path):
 
     def run_journeys():
         environment = {**os.environ, "PYTHONPATH": str(paths.ROOT), "XDG_STATE_HOME": str(tmp_path / "state")}
-        command = ["clusterspec", "nightly", "--scenario=wiki", "--every=5m", "--run-dir=out"]
+        command = ["clusterspec", "nightly", "--scenario=wiki", "--every=5m", "--run-dir=out", "--pages=www"]
         return warm.run(command, env=environment, cwd=tmp_path)
 
     ca = Authority.made(tmp_path, "own")
@@ -73,5 +76,8 @@ def test_a_refused_password_is_withheld_until_its_file_changes(tmp_path):
     assert series in (tmp_path / "clusterspec-home.journeys.prom").read_text()
     out = tmp_path / "out"
     assert [len(store.list_saved_runs(folder)) for folder in (out, out / "schedules/journeys")] == [0, 3]
+    (link,) = re.findall(r"(?m)^https://reports.example.org/home/(journeys/runs/.*)$", refused.stdout)
+    assert "<title>Red" in (tmp_path / "www" / link).read_text()
+    assert find_broken_links(tmp_path / "www") == []
     stored = b"".join(file.read_bytes() for file in out.rglob("*") if file.is_file()) + output.encode()
     assert not [secret for secret in (OLD, NEW, PUSH_TOKEN) if secret.encode() in stored]

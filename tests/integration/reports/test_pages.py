@@ -100,7 +100,7 @@ def test_no_page_violates_a_rule_of_axe_or_is_wider_than_the_window(browser, run
 
 def list_first_screen(window):
     return window.evaluate(
-        """[...document.querySelectorAll("main :is(h1, h2, p, pre, li)")]
+        """[...document.querySelectorAll("main :is(h1, h2, p, pre, li, summary)")]
             .filter((one) => one.checkVisibility() && one.getBoundingClientRect().bottom <= innerHeight)
             .map((one) => one.innerText).join(" ")"""
     )
@@ -125,7 +125,7 @@ def test_the_first_screen_says_what_is_broken_why_since_when_and_what_to_do(visi
 def test_a_green_first_screen_says_what_was_not_tested(visit, runs, size):
     window = visit(runs[1]["green"], size)
     assert "1 scenario unsupported: power is needed." in list_first_screen(window)
-    window.locator(".untested a").last.click()
+    window.locator("#not-tested summary").last.click()
     assert window.locator("#not-tested details[open] a").all_inner_texts() == ["u"]
 
 

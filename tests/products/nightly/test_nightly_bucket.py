@@ -77,7 +77,7 @@ def test_the_report_is_in_the_bucket(tmp_path: Path, url: str) -> None:
     for name in publish.DOCUMENTS:
         for place in ("", f"runs/{run}/"):
             answer = reader.get_object("reports", f"{made.inventory.cluster.name}/{place}{name}")
-            assert answer.data == (tmp_path / "runs" / run / name).read_bytes()
+            assert answer.data == (tmp_path / place / name).read_bytes()
             answer.close()
 
 

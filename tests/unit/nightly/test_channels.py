@@ -116,3 +116,15 @@ def test_wrong_heartbeat_url_is_not_reported_as_an_unknown_check(watchers: Servi
     watchers.proxy = [Reply(404, "<!doctype html><title>Not Found</title>")]
     with pytest.raises(NotDelivered, match="not from Healthchecks: check its url"):
         heartbeat.report_outcome(healthchecks(watchers), Secret("heartbeat", CHECK), GREEN)
+
+
+def test_only_the_link_to_the_report_can_be_followed_and_it_survives_truncation(watchers: Services) -> None:
+    link = "https://reports.example.org/runs/20251210T210411Z-0001/index.html"
+    red = replace(RED, link=link, reasons=("see https://other.example.org", *["x" * 200] * 50))
+    notifications.notify(Secret("notifications", f"json://127.0.0.1:{watchers.port}/hook"), red)
+    (message,) = (hook["message"] for hook in watchers.hooks)
+    assert (link in message.splitlines(), "https://other" in message, "more lines" in message) == (
+        True,
+        False,
+        True,
+    )

@@ -96,7 +96,7 @@ def test_complete_reports_are_copied_to_the_publishing_folder(tmp_path: Path) ->
     pages.mkdir()
     name = published(tmp_path / "out")
     assert [*publish_reports(tmp_path / "out", name, pages)] == []
-    assert {file.name for file in pages.iterdir()} == set(publish.DOCUMENTS)
+    assert {file.name for file in pages.iterdir()} == {*publish.DOCUMENTS, "runs"}
 
 
 def test_missing_truncated_or_unpublished_report_is_reported(tmp_path: Path) -> None:
@@ -106,7 +106,10 @@ def test_missing_truncated_or_unpublished_report_is_reported(tmp_path: Path) -> 
     (folder / "junit.xml").unlink()
     (tmp_path / "file").touch()
     found = [*publish_reports(tmp_path, name, tmp_path / "file")]
-    assert found[:1] == ["The report index.html is truncated: it has 999 bytes."]
+    assert found[:2] == [
+        f"The saved runs could not be copied to {tmp_path / 'file'}: Not a directory.",
+        "The report index.html is truncated: it has 999 bytes.",
+    ]
     assert "The report junit.xml was not written: No such file or directory." in found
     assert sum("could not be written to" in each for each in found) == len(publish.DOCUMENTS) - 2
 

@@ -16,6 +16,8 @@ from typing import Any
 from playwright.sync_api import Browser, Page, sync_playwright
 lazy from axe_playwright_python.sync_playwright import Axe
 
+from clusterspec.lab.artifacts import tools
+
 HEIGHT = 900
 PLACES = tuple((width, scheme) for width in (1280, 390) for scheme in ("light", "dark"))
 
@@ -58,6 +60,7 @@ def main() -> int:
     parser.add_argument("pages", nargs="+", type=Path)
     parser.add_argument("--to", type=Path, help="folder for the screenshots")
     given = parser.parse_args()
+    tools.use()
     wrong = 0
     with chromium() as browser:
         for page in given.pages:

@@ -124,15 +124,14 @@ def test_an_unknown_or_ambiguous_argument_gives_a_helpful_error(
     assert message in said(*arguments, status=4)
 
 
-def test_compare_suggests_an_earlier_green_run_if_none_selected_the_same_scenarios(
+def test_compare_uses_a_green_run_with_another_selection(
     tmp_path: Path, capsys: pytest.CaptureFixture[str]
 ) -> None:
     save(tmp_path, night(1, PASS, selection="health"))
     save(tmp_path, night(2, FAIL, selection="health"))
     save(tmp_path, night(3, FAIL, selection="smoke"))
-    assert main(["report", "compare", "--run-dir", str(tmp_path)]) == 4
-    said = "ran the same selection of scenarios: name the run to compare with, such as 20251201T030000Z-0000."
-    assert said in capsys.readouterr().err
+    assert main(["report", "compare", "--run-dir", str(tmp_path)]) == 0
+    assert "20251201T030000Z-0000" in capsys.readouterr().out.splitlines()[0]
 
 
 def test_compare_fails_if_there_is_only_one_run(tmp_path: Path, capsys: pytest.CaptureFixture[str]) -> None:

@@ -155,7 +155,7 @@ def test_the_live_page_replaces_the_previous_reports_and_links_to_the_last_finis
     for place in (tmp_path, recorder.folder):
         source = (place / "index.html").read_text()
         assert "<title>Unfinished: 0 of 2" in source
-        (link,) = (each for each in Page(source).links if not each.startswith("#"))
+        (link,) = Page(source).files
         assert (place / link).resolve() == tmp_path.resolve() / "runs" / EARLIER / "index.html"
         assert "<title>Green" in (place / link).read_text()
 

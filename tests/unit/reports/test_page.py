@@ -155,9 +155,7 @@ def test_a_green_page_begins_with_what_was_not_tested_and_why() -> None:
     unselected = {"worker-lost": "disruptive", "leader-lost": "disruptive", "d": "conformance"}
     made = run(scenario("a"), *lacking, selection="-m smoke", suites=("built-in",), unselected=unselected)
     source = rendered(made, history=(run(scenario("d", id="d"), id="20251209T030000Z-0001"),))
-    assert re.findall(
-        r'<li><a href="#untested-\d">(.*?)</a>(.*?)</li>', source.partition("</header>")[0]
-    ) == [
+    assert re.findall(r"<summary>(\d+ scenarios?)(.*?)</summary>", source.partition("</header>")[0]) == [
         (
             "2 scenarios",
             " not selected: failover and other disruptive tests; none has a recent result from another run.",

@@ -52,7 +52,11 @@ def test_status_page_and_badge_contain_no_evidence_scenario_names_or_addresses(t
             made.cluster,
         ]
     )
-    assert set(re.findall(r"[^\W\d]+", shown)) <= set(re.findall(r"[^\W\d]+", own)) | {"runs", "parts"}
+    assert set(re.findall(r"[^\W\d]+", shown)) <= set(re.findall(r"[^\W\d]+", own)) | {
+        "runs",
+        "parts",
+        "have",
+    }
 
 
 def test_a_cluster_name_that_is_an_address_or_hostname_is_hidden() -> None:

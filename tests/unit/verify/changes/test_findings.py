@@ -128,6 +128,7 @@ def test_upgrade_gate_compares_the_after_run_with_the_saved_before_run(tmp_path,
     monkeypatch.setattr(gate, "run_specification", specification)
     inventory = SimpleNamespace(cluster=SimpleNamespace(name="home"), nightly=SimpleNamespace(deadline=60))
     order = SimpleNamespace(
+        schedule="",
         inventory=inventory,
         file=tmp_path / "inventory.toml",
         out=tmp_path,
@@ -166,7 +167,7 @@ def test_runs_of_a_cluster_that_was_never_green_are_compared_by_their_findings(t
 def test_version_2_history_index_is_rebuilt_with_findings(tmp_path):
     Recorder(tmp_path).whole_run(crashing(WIKI))
     index = sqlite3.connect(tmp_path / history.FILE)
-    index.executescript("alter table runs drop column findings; pragma user_version = 2")
+    index.executescript("alter table runs drop column failures; pragma user_version = 2")
     index.close()
     (past,) = history.list_runs(tmp_path)
     assert [str(finding) for finding in past.findings] == ["Deployment wiki/web: CrashLoopBackOff"]

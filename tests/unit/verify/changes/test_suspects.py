@@ -188,6 +188,7 @@ def test_fingerprint_is_kept_when_run_evidence_is_pruned(night):
         night(shop(), PASSES)
     archive.prune_runs(night.out, evidence=1)
     assert {file.name for file in store.list_saved_runs(night.out)[-1].iterdir()} == {
+        "index.html",
         store.RESULTS_FILE,
         changes.FILE,
     }
