@@ -11,7 +11,7 @@ from clusterspec.core import text
 from clusterspec.core.redaction.redactor import Redactor, SecretFound
 from clusterspec.core.state import atomic
 from clusterspec.reports.evaluation import changes
-from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, evaluate_run, evaluate_scenario
+from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, evaluate_run, is_planned
 from clusterspec.reports.exports import junit, results
 from clusterspec.reports.pages import html, links, specification, status
 from clusterspec.reports.record import archive, attachments, codec, history, store
@@ -23,7 +23,7 @@ PAGE = "index.html"
 _OBSOLETE_FILE = "cucumber.json"
 """A file that earlier releases wrote. It is deleted so that it is not mistaken for this run's result."""
 PYTEST_PAGE = html.PYTEST_PAGE
-STATE_DOCUMENTS = (PAGE, status.PAGE, status.BADGE)
+STATE_DOCUMENTS = (status.PAGE, status.BADGE, specification.PAGE, PAGE)
 """The documents that show the state of the whole cluster, which a schedule's run changes too."""
 DOCUMENTS: dict[str, Renderer] = {
     PAGE: html.render,
@@ -121,9 +121,9 @@ def _update_main_folder(main: Path, scheduled: Run, evaluation: RunEvaluation, r
         run = store.load(folder)
         newest = evaluate_with_history(main, run)
         tables = (evaluation.before, results.get_table(scheduled, evaluation))
-        # The report is large, and changes little while nothing is red. An unfinished run writes its own.
-        needs_page = run.finished and any(table.red for table in tables)
-        for name in STATE_DOCUMENTS if needs_page else STATE_DOCUMENTS[1:]:
+        # The other pages are large, and change little while nothing is red. An unfinished run writes its own.
+        needs_pages = run.finished and any(table.red for table in tables)
+        for name in STATE_DOCUMENTS if needs_pages else (status.PAGE, status.BADGE):
             document = DOCUMENTS[name](run, newest, folder, redactor).encode("utf-8", "backslashreplace")
             if not store.has_newer(main, run.id):
                 store.write(main / name, relocate_to_top(main, run.id, name, document), redactor, list)
@@ -139,11 +139,12 @@ def evaluate_with_history(out: Path, run: Run) -> RunEvaluation:
     runs = history.load_cluster_runs(out, run)
     earlier = [past for past in runs if past.id < run.id]
     later = [] if store.has_newer(out, run.id) else [past for past in runs if past.id > run.id]
-    verdicts = {scenario.id: evaluate_scenario(scenario).verdict for scenario in run.scenarios}
-    baseline = changes.find_last_green_run(earlier, verdicts)
-    earlier = [
-        history.load_with_objects(out, past) if past is baseline and run.objects else past for past in earlier
-    ]
+    if run.objects and earlier:  # only the last green run needs its objects, which the index omits
+        verdicts = {
+            scenario.id: scenario.verdict for scenario in run.scenarios if not is_planned(scenario.tags)
+        }
+        baseline = changes.find_last_green_run(earlier, verdicts)
+        earlier = [history.load_with_objects(out, past) if past is baseline else past for past in earlier]
     return evaluate_run(run, earlier, later)
 
 

@@ -74,7 +74,6 @@ class CategoryState:
 
 def build_histories(table: StateTable, ids: Iterable[str], series: RunSeries) -> dict[str, ScenarioHistory]:
     """Return the history of each of these scenarios that has one."""
-    recent_by_list: dict[int, tuple[list[PastRun], int]] = {}
 
     # Most scenarios have the same verdicts in the same runs.
     @cache
@@ -83,15 +82,16 @@ def build_histories(table: StateTable, ids: Iterable[str], series: RunSeries) ->
     ) -> tuple[charts.VerdictStrip | None, trends.FailureTrend]:
         return charts.strip(verdicts, number) if verdicts[1:] else None, trends.classify_verdicts(verdicts)
 
-    histories: dict[str, ScenarioHistory] = {}
+    groups: dict[int, list[ScenarioState]] = {}
     for state in filter(None, map(table.states.get, ids)):
-        if id(state.runs) not in recent_by_list:
-            recent = [*state.runs[: charts.MAX_RUNS]][::-1]
-            recent_by_list[id(state.runs)] = recent, series.add(recent)
-        recent, number = recent_by_list[id(state.runs)]
-        histories[state.id] = ScenarioHistory(
-            state, *draw(tuple(run.verdicts[state.id] for run in recent), number)
-        )
+        groups.setdefault(id(state.runs), []).append(state)
+    histories: dict[str, ScenarioHistory] = {}
+    for states in groups.values():
+        recent, names = [*states[0].runs[: charts.MAX_RUNS]][::-1], [state.id for state in states]
+        number = series.add(recent)
+        columns = zip(*(map(run.verdicts.__getitem__, names) for run in recent), strict=True)
+        for state, verdicts in zip(states, columns, strict=True):
+            histories[state.id] = ScenarioHistory(state, *draw(verdicts, number))
     return histories
 
 

@@ -10,10 +10,12 @@ from pathlib import Path
 
 from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult
+from clusterspec.reports.exports.results import get_table
 from clusterspec.reports.pages import phrases, templating
 from clusterspec.reports.pages.phrases import PhraseFiller, TextSegments
 from clusterspec.reports.record import chapters
 from clusterspec.reports.record.model import CHECK, Run, Scenario, Step, Verdict
+from clusterspec.reports.text import summary
 
 PAGE = "specification.html"
 _HIDDEN_VERDICTS = (Verdict.UNSUPPORTED, Verdict.PLANNED)
@@ -76,6 +78,9 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
                 applicable, lambda result: chapters.normalize_name(result.scenario.chapter)
             )
         },
+        still_red=summary.describe_still_red(
+            () if judged.red or run.conclusion else get_table(run, judged).group_red()
+        ),
         applying=len(applicable),
         left_out={
             verdict.value: judged.counts[verdict] for verdict in _HIDDEN_VERDICTS if judged.counts[verdict]

@@ -18,7 +18,7 @@ from dataclasses import astuple, dataclass, replace
 from functools import cache, cached_property
 from itertools import starmap
 from pathlib import Path
-from typing import Any, cast
+from typing import Any
 
 from clusterspec.core.state import permissions
 from clusterspec.core.state.formats import Unreadable
@@ -337,7 +337,7 @@ def _open_database(file: str) -> sqlite3.Connection:
 
 def _freeze(values: list[Any]) -> list[Any]:
     """Turn the lists among decoded fields back into tuples."""
-    return [tuple(cast("list[str]", value)) if isinstance(value, list) else value for value in values]
+    return [(*value,) if value.__class__ is list else value for value in values]
 
 
 def _json(value: object) -> str:

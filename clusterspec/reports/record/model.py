@@ -50,6 +50,10 @@ class Verdict(Enum):
     UNSUPPORTED = "unsupported"
     """The target lacks a capability that the scenario needs. Neither green nor red."""
 
+    __hash__ = (
+        object.__hash__
+    )  # Enum's own is written in Python, and a history hashes many thousands of verdicts
+
     @classmethod
     def _missing_(cls, value: object) -> Verdict:  # noqa: ARG003 - enum's own signature
         return cls.UNKNOWN

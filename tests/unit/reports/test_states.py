@@ -65,6 +65,7 @@ def check_sequence(saved, seed, length=12):
         if red:
             hidden += set(verdicts.values()) == {"pass"}
             assert saved.list_green_pages() == [], (seed, made.id)
+            assert 'class="state pass"' not in saved.read("specification.html"), (seed, made.id)
         elif "pass" in verdicts.values():
             assert saved.list_green_pages()[-2:] == ALL_PAGES[1:], (seed, made.id)
         page = saved.read("schedules/journeys/index.html" if "schedule" in place else "index.html")
