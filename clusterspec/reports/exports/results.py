@@ -75,7 +75,7 @@ def _describe_run(run: Run, judged: RunEvaluation) -> dict[str, Any]:
         "provider": run.provider,
         "identity": run.identity,
         "predecessors": list(run.predecessors),
-        "namespace": run.namespace,
+        "namespace": run.namespace or None,
         "selection": run.selection,
         "suites": list(run.suites),
         "unselected": {name: profile for name, profile in run.unselected.items() if name not in recorded},

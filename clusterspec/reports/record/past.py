@@ -181,7 +181,7 @@ def _is_decided(scenario: Mapping[str, Any]) -> bool:
 def _get_namespace(results: Mapping[str, Any]) -> str:
     target = str(results["target"])
     if "namespace" in results or results["selection"] != HEALTH or not target.startswith(f"{CHECK}-"):
-        return str(results.get("namespace", ""))
+        return str(results.get("namespace") or "")
     # Earlier releases stored the namespace only in the target: check-NAMESPACE, or check-network-NAMESPACE.
     return target.removeprefix(CHECK).removeprefix("-network").removeprefix("-")
 

@@ -52,7 +52,7 @@ def test_history_lists_the_newest_run_first_regardless_of_time_zone(tmp_path):
     for moment in chance.sample(moments(), len(moments())):
         name = store.new_run_id(at(moment, chance.choice(OFFSETS)))
         index.add(replace(first, id=name, started=written(moment)))
-    found = index.runs(first.cluster, first.target)
+    found = index.runs()
     index.close()
     assert [each.started for each in found] == [written(moment) for moment in reversed(moments())]
 
