@@ -24,7 +24,7 @@ Feature: An Ingress makes a website public
     Given the websites of the cluster
     And no wildcard answers for unknown names of the domain
     And the VPS resolves the hosts of two new Ingresses
-    When the first Ingress is deleted
+    When the first of the two Ingresses is deleted
     Then the primary answers NXDOMAIN for its host in time
     And within the zone's refresh interval the VPS answers NXDOMAIN too
     And both servers keep all other records

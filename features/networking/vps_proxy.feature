@@ -45,7 +45,7 @@ Feature: The VPS forwards TLS by SNI without terminating it
   @id:vps-own-certificates-valid @readonly
   @needs:acme @needs:vantages.vps.address @needs:vps
   Scenario: The VPS' own certificates do not expire soon
-    Then the certificates of the VPS' own websites are valid for the number of days in the inventory
+    Then the VPS' own websites have certificates that are valid for the number of days in the inventory
 
   @id:idle-connection-kept @readonly
   @needs:acme @needs:services.test-app.host @needs:vantages.vps.address

@@ -20,7 +20,7 @@ Feature: Snapshots of etcd and Vault can be restored
   @id:vault-restore @touches:vault
   @needs:conventions @needs:credentials.vault-root @needs:probe @needs:services.cert-manager @needs:services.vault @needs:workers=1
   Scenario: A new Vault server restores a secret from a snapshot
-    Given a secret in Vault
+    Given an original secret in Vault
     When a snapshot of Vault is taken
     And the secret in Vault is changed
     And a new Vault server restores the newest snapshot

@@ -274,7 +274,7 @@ def _extract_data(answer: Answer | NetworkFailure, kind: str) -> tuple[str, ...]
     return answer.data(kind) if isinstance(answer, Answer) else (str(answer),)
 
 
-@when("the first Ingress is deleted")
+@when("the first of the two Ingresses is deleted")
 def delete_first(scratch: Scratch, neighbours: Neighbours) -> None:
     scratch.delete("Ingress", neighbours.first.name)
 

@@ -176,7 +176,7 @@ def _list_served_sites(
     )
 
 
-@then("the certificates of the VPS' own websites are valid for the number of days in the inventory")
+@then("the VPS' own websites have certificates that are valid for the number of days in the inventory")
 def own_certificates_are_valid(internet: Vantage, inventory: Inventory, acme: Acme, record: Recorder) -> None:
     handshakes = collect_handshakes(
         internet, inventory.address_of("vps"), require_any("own website", inventory.vps.own_sites), None

@@ -78,7 +78,7 @@ def create_config_map(scratch: Scratch) -> None:
     scratch.apply("note.yaml", name=NAME, text=ORIGINAL)
 
 
-@given("a secret in Vault")
+@given("an original secret in Vault")
 def write_secret(scratch_kv: ScratchKv) -> None:
     with blaming(SECRET_NOT_WRITTEN, VAULT):
         version = scratch_kv.write(NAME, **{KEY: ORIGINAL})

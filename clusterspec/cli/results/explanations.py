@@ -1,13 +1,16 @@
 """Builds the output of ``clusterspec explain``."""
 
+import itertools
+import re
 import sys
-from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+import textwrap
+from collections.abc import Callable, Collection, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from functools import partial
 from pathlib import Path
 
 from pytest_bdd import exceptions
-from pytest_bdd.parser import ScenarioTemplate
+from pytest_bdd.parser import PARAM_RE, ScenarioTemplate
 
 from clusterspec.check.diagnosis import causes
 from clusterspec.check.diagnosis.known_issue import KnownIssue
@@ -114,10 +117,11 @@ def explain_scenario(definition: ScenarioDefinition, inventory: Path | None) -> 
         "Baseline": list(_read_pins(inventory, name.id)),
     }
     steps = list(_format_gherkin(template))
+    copy = format_copy(definition)
     reasons = (line for paragraph in paragraphs for line in Style.for_stream(sys.stdout).paragraph(paragraph))
     parts = [
         f"{name.id}: {template.name}\n{definition.file}:{template.line_number}",
-        "\n".join(f"  {line}" for line in steps),
+        copy,
         "\n".join([f"Why it matters: {template.feature.name}", *reasons]),
         "\n".join(_format_fields({label: ", ".join(values) for label, values in facts.items()})),
     ]
@@ -127,6 +131,7 @@ def explain_scenario(definition: ScenarioDefinition, inventory: Path | None) -> 
         "file": definition.file,
         "line": template.line_number,
         "steps": steps,
+        "copy": copy,
     }
     json_fields = {label.lower().replace(" ", "_"): values for label, values in facts.items()}
     return CommandResult(
@@ -139,12 +144,33 @@ def _must_fail(known_fault: fault.Fault, name: Name) -> bool:
     return any(name.matches(pattern.partition("[")[0]) for pattern in known_fault.must_fail)
 
 
+def format_copy(definition: ScenarioDefinition) -> str:
+    """Return a feature with only this scenario, under an id that is free in a user's suite."""
+    template = definition.template
+    tags = template.tags | template.feature.tags | (template.rule.tags if template.rule else set[str]())
+    other_tags = sorted(f"@{tag}" for tag in tags if not tag.startswith("id:"))
+    lines = [
+        f"Feature: {template.feature.name}",
+        f"  @id:my-{definition.name.id}",
+        *textwrap.wrap(
+            " ".join(other_tags), 100, initial_indent="  ", subsequent_indent="  ", break_on_hyphens=False
+        ),
+        f"  {template.keyword.strip()}: {template.name}",
+        *(f"    {line}" for line in _format_gherkin(template)),
+    ]
+    return "\n".join(lines)
+
+
 def _format_gherkin(template: ScenarioTemplate) -> Iterator[str]:
     for step in template.steps:
         yield f"{step.keyword.strip()} {step.name}"
         yield from _format_table(step.datatable.raw() if step.datatable else ())
+        if step.docstring is not None:
+            yield from (f"  {line}" for line in ('"""', *step.docstring.splitlines(), '"""'))
     for table in template.examples:
-        yield " ".join(["Examples:", *(f"@{tag}" for tag in sorted(table.tags))])
+        if table.tags:
+            yield " ".join(f"@{tag}" for tag in sorted(table.tags))
+        yield f"Examples: {table.name or ''}".rstrip()
         yield from _format_table([table.example_params, *table.examples])
 
 
@@ -166,15 +192,13 @@ def _read_pins(inventory: Path | None, scenario_id: str) -> Iterator[str]:
 
 def list_shared_steps() -> CommandResult:
     """List examples of the shared steps, by area."""
-    sections = {
-        area: [example for declaration in declarations for example in declaration.examples]
-        for area, declarations in step_reference.group_declarations().items()
-    } | {step_reference.OTHER_STEPS_TITLE: step_reference.list_docstring_examples()}
+    sections = _group_examples()
     examples = [example.splitlines()[0] for section in sections.values() for example in section]
     blocks = [
         f"# {title}\n{step_reference.format_examples(section)}\n" for title, section in sections.items()
     ]
     notes = (
+        "`clusterspec explain --steps WORD` also finds the sentences of the built-in scenarios.",
         "Most Then steps may end in `within 30 seconds` or `within 5 minutes`.",
         (
             "Before `within`, a step about a URL, hostname or certificate may add `from` and one of: "
@@ -187,6 +211,50 @@ def list_shared_steps() -> CommandResult:
         ),
     )
     return CommandResult("\n".join([*blocks, *notes]), {"examples": examples, "notes": notes})
+
+
+def find_by_title(definitions: Collection[ScenarioDefinition], text: str) -> list[ScenarioDefinition]:
+    """Return the scenarios with this title, or else with this text in the title. A placeholder stands for any text."""
+    wanted = " ".join(text.casefold().split())
+    titles = [(definition, definition.template.name.casefold()) for definition in definitions]
+    return (
+        [definition for definition, title in titles if title == wanted]
+        or [definition for definition, title in titles if _is_instance_of(title, wanted)]
+        or [definition for definition, title in titles if wanted in title]
+    )
+
+
+def _is_instance_of(title: str, text: str) -> bool:
+    literals = PARAM_RE.split(title)[::2]
+    return any(literals) and re.fullmatch(".+".join(map(re.escape, literals)), text) is not None
+
+
+def find_sentences(definitions: Iterable[ScenarioDefinition], word: str) -> CommandResult:
+    """List the shared steps and the sentences of scenarios that contain a text. Raises ``Failure`` if none does."""
+    origins = dict.fromkeys((example.splitlines()[0] for example in _list_examples()), "")
+    for definition in definitions:
+        for step in definition.template.steps:
+            origins.setdefault(f"{step.type.capitalize()} {step.name}", definition.name.id)
+    found = {
+        sentence: origin for sentence, origin in origins.items() if word.casefold() in sentence.casefold()
+    }
+    if not found:
+        raise Failure(f"no step contains “{word}”; `clusterspec explain --steps` lists the shared steps")
+    groups = itertools.groupby(found, key=found.__getitem__)
+    blocks = ("\n".join([f"# {origin or 'Shared steps'}", *sentences]) for origin, sentences in groups)
+    steps = [{"sentence": sentence, "scenario": origin or None} for sentence, origin in found.items()]
+    return CommandResult("\n\n".join(blocks), {"steps": steps})
+
+
+def _list_examples() -> Iterator[str]:
+    return itertools.chain.from_iterable(_group_examples().values())
+
+
+def _group_examples() -> dict[str, list[str]]:
+    return {
+        area: [example for declaration in declarations for example in declaration.examples]
+        for area, declarations in step_reference.group_declarations().items()
+    } | {step_reference.OTHER_STEPS_TITLE: step_reference.list_docstring_examples()}
 
 
 def build_explainers() -> dict[str, Callable[[], CommandResult]]:

@@ -52,7 +52,7 @@ These [steps](your-scenarios.md#the-shared-steps) need whole URLs, and cannot fo
 def group_declarations() -> dict[str, list[Declaration]]:
     """Return the library's steps by area, in the order of the reference."""
     for module in modules.SHARED_STEPS:
-        if ".library." in module:
+        if module.startswith("clusterspec.journeys.steps."):
             importlib.import_module(module)
     parsers = sorted(LIBRARY, key=lambda parser: LIBRARY[parser].__module__)
     return {

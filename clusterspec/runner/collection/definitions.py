@@ -22,6 +22,8 @@ from pytest_bdd.utils import get_required_args
 
 from clusterspec.journeys.steps.declaration import AFTERWARDS, LibraryParser
 from clusterspec.runner.linting.step_analysis import can_fail
+from clusterspec.runner.loading import builtin_steps
+from clusterspec.runner.loading.plugin_table import BUILTIN_PREFIX
 
 _RESERVED = (STEP_ARGUMENT_DATATABLE, STEP_ARGUMENT_DOCSTRING)
 
@@ -55,6 +57,11 @@ class StepDefinition:
         return self.function.__module__.startswith("clusterspec.journeys.")
 
     @property
+    def is_builtin_step(self) -> bool:
+        """Whether the step module of a built-in feature defines the step."""
+        return self.function.__module__.startswith(BUILTIN_PREFIX)
+
+    @property
     def has_assertion(self) -> bool:
         """Whether the step function contains an assertion or a wait that can fail."""
         if self.is_library_step:  # An action, such as a click or a clean-up, may follow a Then step.
@@ -71,12 +78,12 @@ class StepDefinitions:
         self._manager = session._fixturemanager  # noqa: SLF001 - pytest has no public list of fixtures
         prefix = StepNamePrefix.step_def.value
         self._names = [name for name in get_fixture_names(self._manager) if name.startswith(prefix)]
-        self._visible_by_module: dict[pytest.Item | pytest.Collector | None, tuple[StepDefinition, ...]] = {}
+        self._visible_by_scope: dict[object, tuple[StepDefinition, ...]] = {}
         self._matching: dict[tuple[object, str, str], tuple[StepDefinition, ...]] = {}
 
     def find_matching(self, item: pytest.Item, step: Step) -> tuple[StepDefinition, ...]:
         """Every visible definition that matches this step; there should be exactly one."""
-        key = (item.parent, step.type, step.name)
+        key = (_get_scope(item), step.type, step.name)
         if key not in self._matching:
             visible_definitions = self._get_visible(item)
             matching = [definition for definition in visible_definitions if definition.matches(step)]
@@ -138,10 +145,9 @@ class StepDefinitions:
         return name == "request" or bool(getfixturedefs(self._manager, name, item))
 
     def _get_visible(self, item: pytest.Item) -> tuple[StepDefinition, ...]:
-        # All tests of a module see the same definitions.
-        if item.parent not in self._visible_by_module:
-            self._visible_by_module[item.parent] = tuple(self._find_visible(item))
-        return self._visible_by_module[item.parent]
+        if (scope := _get_scope(item)) not in self._visible_by_scope:
+            self._visible_by_scope[scope] = tuple(self._find_visible(item))
+        return self._visible_by_scope[scope]
 
     def _find_visible(self, item: pytest.Item) -> Iterator[StepDefinition]:
         for name in self._names:
@@ -158,6 +164,11 @@ class StepDefinitions:
             for fixture_def in fixture_defs
             for dependency in fixture_def.argnames
         )
+
+
+def _get_scope(item: pytest.Item) -> object:
+    """Return the node whose tests all see the same definitions as this one."""
+    return item if builtin_steps.has_borrowed(item) else item.parent
 
 
 def find_requiring_step(

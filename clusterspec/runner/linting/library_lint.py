@@ -20,10 +20,11 @@ from clusterspec.journeys.steps.http_responses import CANNOT_REPEAT_MESSAGE
 from clusterspec.journeys.steps.journey import get_credential_name
 from clusterspec.runner import options, verdicts
 from clusterspec.runner.collection import scenarios
-from clusterspec.runner.collection.definitions import StepDefinitions
+from clusterspec.runner.collection.definitions import StepDefinition, StepDefinitions
 from clusterspec.runner.linting import library_steps, suggestions
 from clusterspec.runner.linting.library_steps import LibraryCall
 from clusterspec.runner.linting.specification import LintProblem
+from clusterspec.runner.loading import builtin_steps
 from clusterspec.target.inventory import LeftOut, ParsedInventory, needs
 
 _READ_ONLY_TAGS = frozenset({"readonly", "health", "decision", "next-node"})
@@ -57,6 +58,9 @@ def _check_scenario(item: pytest.Item, definitions: StepDefinitions, *, is_own: 
         if not any(call.step is step for call in calls):
             yield step, f"`afterwards` needs a library step; {_suggest_library_step(item, step, definitions)}"
     yield from _check_effects(calls, tags)
+    for step, definition in defined if is_own else ():
+        if definition.is_builtin_step and (message := _check_borrowed_step(definition, tags)):
+            yield step, message
     yield from check_arguments(calls)
     # An undefined step, or one written in Python, may be the one that sends a request or saves a value.
     functions = [definition.function for _, definition in defined if not definition.is_library_step]
@@ -88,6 +92,21 @@ def _check_effects(calls: Sequence[LibraryCall], tags: frozenset[str]) -> _Mista
                 call.step,
                 "this step interrupts a service; tag its scenario @disruptive instead of @conformance",
             )
+
+
+def _check_borrowed_step(definition: StepDefinition, tags: frozenset[str]) -> str:
+    """Refuse a built-in step in a safer profile than that of any built-in scenario that uses it."""
+    uses = builtin_steps.list_tags_of_uses(definition.function.__module__, definition.context.parser)
+    if not uses:
+        return "the inventory does not describe what this step needs"
+    for tag in ("bootstrap", "destroys"):
+        if tag not in tags and all(tag in use for use in uses):
+            return f"this step is part of a rebuild; tag its scenario @{tag}"
+    if all(use & scenarios.MUTATING_PHASES for use in uses) and tags.isdisjoint(scenarios.MUTATING_PHASES):
+        return "this step may interrupt a service; tag its scenario @disruptive instead of @conformance"
+    if not any(use & _READ_ONLY_TAGS for use in uses) and (read_only := tags & _READ_ONLY_TAGS):
+        return f"this step may write, so its scenario cannot be @{min(read_only)}"
+    return ""
 
 
 def check_arguments(calls: Iterable[LibraryCall]) -> _Mistakes:

@@ -12,23 +12,16 @@ module is ever imported:
 import importlib
 import inspect
 from collections.abc import Callable, Generator, Sequence
-from functools import cache
 from types import ModuleType
 from typing import Any
 
 import pytest
-from pytest_bdd.parsers import StepParser
 from pytest_bdd.steps import StepFunctionContext, StepNamePrefix, step_function_context_registry
 
 from clusterspec.runner.loading import plugin_table
 from clusterspec.runner.loading.plugin_table import Entry, FixtureEntry, StepEntry
 
 NAME = "clusterspec-deferred-plugins"
-
-
-@cache
-def _compile_pattern(parser: str, pattern: str) -> StepParser:
-    return plugin_table.PARSERS[parser](pattern)
 
 
 class _DeferredModule:
@@ -56,8 +49,7 @@ class _DeferredModule:
 
     def defines_step(self, sentence: str) -> bool:
         """Return whether a step of the module matches this text, under any keyword."""
-        steps = (entry for entry in self._entries if isinstance(entry, StepEntry))
-        return any(_compile_pattern(step.parser, step.pattern).is_matching(sentence) for step in steps)
+        return plugin_table.defines_step(self._entries, sentence)
 
     def load(self) -> list[Any]:
         """Import the module, make its steps visible, and return its real fixtures in the order of the entries."""

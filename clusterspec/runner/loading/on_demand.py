@@ -7,9 +7,11 @@ import pytest
 from pytest_bdd.parser import Step
 from pytest_bdd.scenario import find_fixturedefs_for_step
 
+from clusterspec.journeys.features.gherkin import ASTERISK
 from clusterspec.journeys.steps.declaration import AFTERWARDS, LIBRARY
 from clusterspec.runner import options
 from clusterspec.runner.collection import definitions, layout, scenarios
+from clusterspec.runner.loading import builtin_steps
 from clusterspec.runner.loading.deferred_plugins import NAME, DeferredPlugins
 
 _LISTING_OPTIONS = ("collectonly", "needs", "showfixtures", "show_fixtures_per_test", "generate_missing")
@@ -43,15 +45,19 @@ def _needs_all_modules(config: pytest.Config) -> bool:
 @pytest.hookimpl(tryfirst=True)
 def pytest_itemcollected(item: pytest.Item) -> None:
     """Load the definitions of a scenario's steps, before other plugins inspect them."""
-    deferred = _get_deferred(item.config)
-    if not deferred.has_pending or scenarios.template(item) is None:
+    deferred, suite = _get_deferred(item.config), layout.find_suite(item.config, item.path)
+    is_own = suite is not None and suite.own
+    if scenarios.template(item) is None or not (deferred.has_pending or is_own):
         return
     for step in scenarios.render_scenario(item).steps:
         inner = unwrap_deferred(step)
         deferred.load_step(step.name)
         deferred.load_step(inner.name)
-        is_library_step = any(parser.is_matching(inner.name) for parser in LIBRARY)
-        if not is_library_step and (inner.name != step.name or not _has_definition(item, step)):
+        if any(parser.is_matching(inner.name) for parser in LIBRARY):
+            continue
+        if is_own and not _has_definition(item, step):
+            builtin_steps.lend(item, step.name)
+        if deferred.has_pending and (inner.name != step.name or not _has_definition(item, step)):
             deferred.load_all()  # The error message suggests the most similar of all steps.
 
 
@@ -69,4 +75,8 @@ def is_defined(config: pytest.Config, sentence: str) -> bool:
 
 
 def _has_definition(item: pytest.Item, step: Step) -> bool:
-    return any(find_fixturedefs_for_step(step, item.session._fixturemanager, item))  # noqa: SLF001
+    """Return whether a step has a definition. The type of a `*` step, and of those after it, is not decided yet."""
+    has_asterisk = any(other.keyword == ASTERISK for other in scenarios.render_scenario(item).steps)
+    types = ("given", "when", "then") if has_asterisk else (step.type,)
+    forms = (Step(step.name, step_type, step.indent, step.line_number, step.keyword) for step_type in types)
+    return any(any(find_fixturedefs_for_step(form, item.session._fixturemanager, item)) for form in forms)  # noqa: SLF001

@@ -1,23 +1,30 @@
 """The generated table of the fixtures and steps that each plugin module defines; `make reference` rewrites it.
 
 A module with a hook, an autouse fixture or a parametrized fixture affects every run. It is not in the table, and is
-therefore imported at start-up.
+therefore imported at start-up. The table also has the step modules of the built-in features, for
+`runner.loading.builtin_steps`.
 """
 
 import importlib
 import inspect
 import json
-from collections.abc import Iterable, Mapping
+import runpy
+from collections.abc import Iterable, Iterator, Mapping
+from functools import cache
 from pathlib import Path
 from types import ModuleType
 from typing import Any, NamedTuple
+lazy from unittest import mock
 
 from _pytest.fixtures import FixtureFunctionDefinition
 from pytest_bdd import parsers
 from pytest_bdd.steps import StepFunctionContext, step_function_context_registry
 
+from clusterspec.core import paths
+
+BUILTIN_PREFIX = "clusterspec.steps."
 FILE = Path(__file__).with_suffix(".json")
-PARSERS = {"re": parsers.re, "parse": parsers.parse, "string": parsers.string}
+_PARSERS = {"re": parsers.re, "parse": parsers.parse, "string": parsers.string}
 
 
 class FixtureEntry(NamedTuple):
@@ -29,7 +36,7 @@ class FixtureEntry(NamedTuple):
 
 
 class StepEntry(NamedTuple):
-    """A step definition. `keyword` is "*" if it suits every keyword, and `parser` is a key of `PARSERS`."""
+    """A step definition. `keyword` is "*" if it suits every keyword, and `parser` is a key of `_PARSERS`."""
 
     keyword: str
     parser: str
@@ -37,6 +44,17 @@ class StepEntry(NamedTuple):
 
 
 type Entry = FixtureEntry | StepEntry
+
+
+def defines_step(entries: Iterable[Entry], sentence: str) -> bool:
+    """Return whether one of the entries is a step that matches this text, under any keyword."""
+    steps = (entry for entry in entries if isinstance(entry, StepEntry))
+    return any(_compile_pattern(step.parser, step.pattern).is_matching(sentence) for step in steps)
+
+
+@cache
+def _compile_pattern(parser: str, pattern: str) -> parsers.StepParser:
+    return _PARSERS[parser](pattern)
 
 
 def collect_definitions(module: ModuleType) -> dict[str, FixtureFunctionDefinition]:
@@ -60,7 +78,7 @@ def describe_module(module: ModuleType) -> list[Entry] | None:
         if marker.autouse or marker.params is not None:
             return None
         if step := find_step(definition):
-            kind = next(kind for kind, parser in PARSERS.items() if isinstance(step.parser, parser))
+            kind = next(kind for kind, parser in _PARSERS.items() if isinstance(step.parser, parser))
             entries.append(StepEntry(step.type or "*", kind, step.parser.name))
         else:
             parameters = inspect.signature(definition).parameters.values()
@@ -79,10 +97,20 @@ def load_table() -> dict[str, list[Entry]]:
 
 
 def render_table(names: Iterable[str]) -> str:
-    """Return the text of the table for these modules. Each entry has a line of its own, which eases merges."""
+    """Return the table for these modules and the built-in steps. Each entry has its own line, which eases merges."""
     blocks: list[str] = []
-    for name in sorted(names):
-        if (entries := describe_module(importlib.import_module(name))) is not None:
+    for module in (*map(importlib.import_module, sorted(names)), *_execute_builtin_modules()):
+        if (entries := describe_module(module)) is not None:
             lines = ",".join(f"\n  {json.dumps(entry._asdict())}" for entry in entries)
-            blocks.append(f'"{name}": [{lines}]')
+            blocks.append(f'"{module.__name__}": [{lines}]')
     return "{\n" + ",\n".join(blocks) + "\n}\n"
+
+
+def _execute_builtin_modules() -> Iterator[ModuleType]:
+    """Yield a copy of each built-in step module. A real import would bind its feature, which needs a session."""
+    folder = paths.ROOT / "steps"
+    for file in sorted(folder.rglob("*.py")):
+        module = ModuleType(BUILTIN_PREFIX + ".".join(file.relative_to(folder).with_suffix("").parts))
+        with mock.patch("pytest_bdd.scenarios"):
+            vars(module).update(runpy.run_path(str(file), run_name=module.__name__))
+        yield module
