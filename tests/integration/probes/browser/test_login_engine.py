@@ -364,6 +364,20 @@ def test_login_page_messages_are_ignored_after_a_successful_login(sign_in: SignI
     assert {event.text for event in window.activity.select_relevant(events)} == {"Disk is full"}
 
 
+def test_requests_are_listed_in_order_without_their_queries(servers: Sites, window: Window) -> None:
+    servers.answer = Web({FRONT: redirect(f"{FRONT}notes"), f"{FRONT}notes": page("Notes")})
+    window.page.goto(FRONT)
+    window.page.evaluate("fetch('/gone?token=first-token-1', {method: 'POST'})")
+    window.page.goto(f"{FRONT}notes")
+    lines = [line.partition(" s ago: ")[2] for line in window.activity.format_requests().splitlines()]
+    assert lines == [
+        f"GET {FRONT}: HTTP 302",
+        f"GET {FRONT}notes: HTTP 200",
+        f"POST {FRONT}gone?…: HTTP 404",
+        f"GET {FRONT}notes: HTTP 200",
+    ]
+
+
 def test_a_page_token_is_redacted_and_reused_only_for_its_origin(servers: Sites, window: Window) -> None:
     redacted: list[str] = []
     tokens = PageTokens(window.visitor.context, REQUEST, lambda _name, token: redacted.append(token))
