@@ -71,5 +71,5 @@ def test_the_pages_tell_the_whole_state_after_each_run(kept):
     again = kept.specification(*SMOKE, workers=2, out=out)
     assert (again.code, saved.list_green_pages(), find_broken_links(out)) == (0, ALL_PAGES, []), again.end
     assert {*again.results["changes"]["recovered"]} == {
-        name for name, one in red.verdicts.items() if one == "fail"
+        name for name, one in red.verdicts.items() if one in {"fail", "unknown"}
     }
