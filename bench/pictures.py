@@ -1,7 +1,7 @@
 """``make pictures``: take the README screenshots from real runs.
 
 Two show ``clusterspec check --snapshot example``. The third shows the report of a passing lab run, as written by
-``make bootstrap``.
+``make run``.
 """
 
 import argparse
