@@ -17,8 +17,8 @@ from pathlib import Path
 from typing import Any, cast
 
 from clusterspec.core.state.formats import Format
-from clusterspec.target import watched_commands
-from clusterspec.target.inventory.problem import UserError, reject_unreadable_files
+lazy from clusterspec.target import watched_commands
+lazy from clusterspec.target.inventory.problem import UserError, reject_unreadable_files
 
 JournalEntry = Mapping[str, Any]
 _PRIVATE_FOLDER_MODE = 0o700
@@ -167,6 +167,10 @@ def list_predecessors(identity: str) -> tuple[str, ...]:
 
     All journals are searched, because `clusterspec check` knows a cluster by the name of its context.
     """
+    if not journals_dir(
+        ""
+    ).exists():  # as for most checks, which then need not import the inventory's modules
+        return ()
     chain = [identity]
     # The history of a run is not worth an error. The rebuild itself reports an unreadable journal.
     with contextlib.suppress(OSError, ValueError, LookupError, UserError):

@@ -62,6 +62,10 @@ def axfr_from_primary(
 ) -> Axfr:
     axfr = request_axfr(vantage_of(client), names.primary, names.domain)
     record(f"an AXFR of {names.domain} from the primary", axfr.outcome, axfr.vantage)
+    return _attach_records(attach, axfr)
+
+
+def _attach_records(attach: Attach, axfr: Axfr) -> Axfr:
     if isinstance(axfr.outcome, Transferred):
         attach("the transferred records", "\n".join(map(str, sorted(axfr.outcome.records))))
     return axfr

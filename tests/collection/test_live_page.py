@@ -52,7 +52,7 @@ def test_a_killed_run_leaves_a_page_that_is_marked_as_unfinished_and_shows_its_v
     assert "3 units ready in" in page
     assert "Smoke</b> <span>1 of 1 decided" in page
     assert "If that time is more than a minute ago after a reload, the run was killed" in page
-    assert f'href="runs/{first.name}/index.html"' in page
+    assert f'href="./runs/{first.name}/index.html"' in page
     assert "<title>Green" in (first / "index.html").read_text()
     assert main(["report", str(out), "--require-finished"]) == 2
     assert main(["report", str(out)]) == 2

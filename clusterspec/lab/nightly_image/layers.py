@@ -65,7 +65,7 @@ _EXCLUDED_PYTHON_PACKAGES = frozenset(
         *("anyio", "mcp"),
         # tests and linters
         *("authentik-client", "coverage", "hatchling", "hypothesis", "jsonschema", "mutmut"),
-        *("codespell", "grimp", "import-linter", "pyright", "ruff", "vulture"),
+        *("axe-playwright-python", "codespell", "grimp", "import-linter", "pyright", "ruff", "vulture"),
         *("kubernetes-stubs-elephant-fork", "types-jmespath", "types-pyyaml", "types-requests"),
     }
 )
