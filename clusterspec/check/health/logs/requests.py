@@ -24,9 +24,14 @@ _KUBELET_ERROR_MARKER = "( pods/log "
 _BAD_CERTIFICATE = re.compile(r"x509: |remote error: tls: ")
 # Get "https://192.0.2.10:10250/containerLogs/…": dial tcp 192.0.2.10:10250: connect: no route to host
 _NOT_REACHED = re.compile(r"/containerLogs/|no preferred addresses found")
-_REFUSALS_PER_NODE = 2
+_FAILURES_PER_NODE = 2
+"""One request may fail by chance, and which one ends first differs from run to run."""
 _MAX_TAIL_REDUCTIONS = 4
 _KUBELET_FAILURES = (Why.KUBELET_REFUSES, Why.KUBELET_UNREACHABLE)
+
+
+class _Timeout(NotRead):
+    """A failure that takes too long to try a second request to the node."""
 
 
 class NoLogs:
@@ -88,7 +93,7 @@ class ApiLogs:
         if get_condition(self._snapshot.get(Ref("Node", "", node)), "Ready").get("status") == "Unknown":
             raise NotRead(Why.NODE_NOT_READY)
         failures = [] if node in self._responsive_nodes else self._failures[node]
-        if failures and (failures[-1].why is Why.KUBELET_UNREACHABLE or len(failures) >= _REFUSALS_PER_NODE):
+        if len(failures) >= _FAILURES_PER_NODE or any(isinstance(each, _Timeout) for each in failures):
             raise NotRead(failures[-1].why, failures[-1].detail)
         try:
             data = self._request(run, options)
@@ -108,9 +113,11 @@ class ApiLogs:
             reply = self._api.request("GET", path, what=f"the log of {run.pod}", extra={"Accept": "*/*"})
         except CannotObserve as error:
             raise NotRead(Why.FAILED, error.because) from None
-        if isinstance(reply, NetworkFailure):
+        if isinstance(reply, TimedOut):
             # The API server has just listed the pods, so a timeout means that it is waiting for the kubelet.
-            raise NotRead(Why.KUBELET_UNREACHABLE if isinstance(reply, TimedOut) else Why.FAILED, str(reply))
+            raise _Timeout(Why.KUBELET_UNREACHABLE, str(reply))
+        if isinstance(reply, NetworkFailure):
+            raise NotRead(Why.FAILED, str(reply))
         if reply.status == HTTPStatus.OK:
             return reply.data
         message = shapes.redact_patterns(format_api_error(reply))

@@ -59,6 +59,16 @@ def test_log_requests_to_a_kubelet_stop_after_the_first_timeout():
     assert len(api.asked) <= excerpts.MAX_CONCURRENT_REQUESTS
 
 
+@pytest.mark.parametrize(("failing", "expected"), [(1, [Why.FAILED]), (3, [Why.KUBELET_UNREACHABLE] * 3)])
+def test_one_dropped_request_does_not_make_a_kubelet_unreachable_even_if_it_is_the_first(
+    monkeypatch, failing, expected
+):
+    monkeypatch.setattr(excerpts, "MAX_CONCURRENT_REQUESTS", 1)
+    answers = iter([(500, f"{KUBELET}EOF")] * failing)
+    unread = with_answers(site_with(3), Answering(lambda *_: next(answers, "served"))).unread_logs
+    assert [log.why for log in unread] == expected
+
+
 def test_logs_are_not_requested_from_a_node_that_is_not_ready():
     api = Answering(lambda *_: "")
     assert [log.why for log in with_answers(site_with(1, "Unknown"), api).unread_logs] == [Why.NODE_NOT_READY]
