@@ -167,9 +167,8 @@ def list_predecessors(identity: str) -> tuple[str, ...]:
 
     All journals are searched, because `clusterspec check` knows a cluster by the name of its context.
     """
-    if not journals_dir(
-        ""
-    ).exists():  # as for most checks, which then need not import the inventory's modules
+    # Most machines have no journal. A check on them then need not import the inventory's modules.
+    if not journals_dir("").exists():
         return ()
     chain = [identity]
     # The history of a run is not worth an error. The rebuild itself reports an unreadable journal.
