@@ -15,7 +15,9 @@ def prepare(suite, word):
 
 def test_roadmap_line_is_met_when_the_scenarios_of_its_feature_pass(suite):
     prepare(suite, "water/kettle")
-    assert suite.run().ret == 0
+    result = suite.run()
+    assert result.ret == 0
+    assert "Roadmap, Now: done. 1 of 1 line holds" in result.stdout.str()
     (line,) = suite.results()["roadmap"]["lines"]
     assert (line["state"], line["scenarios"]) == ("holds", ["water-kettle-3"])
 

@@ -5,8 +5,8 @@ test it.
 
 A line "holds" (is verified) only if it has at least one required scenario and every scenario that counts towards it
 passed. A failed scenario counts, unless its cause belongs to another product (`line_causes`). A pass against a canned
-response, which is a stub with a fixed reply, proves nothing. A scenario is "pinned to run" if the file of expected
-results requires it to run.
+response, which is a stub with a fixed reply, proves nothing, and neither does a pass without the product that the line
+names. A scenario is "pinned to run" if the file of expected results requires it to run.
 """
 
 from collections import Counter
@@ -16,15 +16,16 @@ from enum import Enum
 from itertools import groupby
 from typing import Any
 
+from clusterspec.core import text
 from clusterspec.reports.evaluation.line_causes import LineCauses
 from clusterspec.reports.evaluation.pins import RUN
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, ScenarioResult
 from clusterspec.reports.evaluation.states import ScenarioState, StateTable
 from clusterspec.reports.evaluation.substitutes import (
     Environment,
-    EvidenceKind,
     Provenance,
     count_bases,
+    describe_counts,
     trace_line,
 )
 from clusterspec.reports.record.model import RoadmapLine, Roles, Run, Scenario, Verdict
@@ -57,6 +58,7 @@ SHOWN_STATES = (State.HOLDS, State.FAILS, State.PLANNED, State.NOT_COVERED)
 LEFT_OUT = "in no run"
 BLOCKED = "blocked"
 NOT_NEEDED = "not needed here"
+_OPEN_LINES_SHOWN = 4
 
 
 @dataclass(frozen=True, slots=True)
@@ -134,6 +136,30 @@ class Section:
         """The number of its lines in each state."""
         return count_by_state(self.lines)
 
+    @property
+    def is_done(self) -> bool:
+        """Whether all of its lines hold."""
+        return all(line.state is State.HOLDS for line in self.lines)
+
+    @property
+    def sentence(self) -> str:
+        """Whether the section is done, how many lines hold against what, and which do not hold."""
+        holding = self.counts[State.HOLDS]
+        bases = {label: total for label, total in count_holding(self.lines).items() if total}
+        unmet = [line for line in self.lines if line.state is not State.HOLDS]
+        # A run of a few scenarios would otherwise list every line.
+        tested = [line for line in unmet if any(part.result for part in line.parts if part.counts)]
+        shown = sorted(tested, key=lambda line: list(State).index(line.state))[:_OPEN_LINES_SHOWN]
+        remainder = [f"“{line.written.text}” ({line.state.value})" for line in shown]
+        remainder += [f"{len(tested) - len(shown)} more"] if len(tested) > len(shown) else []
+        remainder += [f"{len(unmet) - len(tested)} in no run"] if len(unmet) > len(tested) else []
+        return (
+            f"{self.title}: {'done' if self.is_done else 'not done'}. "
+            f"{holding} of {text.pluralize(len(self.lines), 'line')} {'holds' if holding == 1 else 'hold'}"
+            f"{f' ({describe_counts(bases)})' if bases else ''}."
+            f"{f' Open: {"; ".join(remainder)}.' if remainder else ''}"
+        )
+
 
 def evaluate_lines(run: Run, judged: RunEvaluation, table: StateTable) -> tuple[EvaluatedLine, ...]:
     """Evaluate all lines of the run's roadmap, if it has one, by the newest result of each scenario."""
@@ -144,7 +170,7 @@ def evaluate_lines(run: Run, judged: RunEvaluation, table: StateTable) -> tuple[
     results_by_id = own | {name: _recall_result(state) for name, state in elsewhere.items()}
     pinned, causes = list_pinned_to_run(run), LineCauses(table, run.roadmap.lines)
     environment = Environment.from_runs(
-        [run, *{state.run.id: state.run for state in elsewhere.values()}.values()]
+        [run, *{state.run.id: state.run for state in elsewhere.values()}.values()], run.roadmap.lines
     )
     return tuple(
         add_provenance(
@@ -207,13 +233,13 @@ def evaluate_line(
 
 
 def add_provenance(evaluated: EvaluatedLine, environment: Environment) -> EvaluatedLine:
-    """Add what the line was tested against. It is not covered if it passed against a canned response."""
+    """Add what the line was tested against. It is not covered if its passes are no evidence."""
     if evaluated.state not in {State.HOLDS, State.FAILS}:
         return evaluated
     executed = [part.id for part in evaluated.parts if part.counts and part.result]
     passed = {part.id for part in evaluated.parts if part.state is State.HOLDS}
     provenance = trace_line(evaluated.written, environment, executed, passed)
-    is_unproven = evaluated.state is State.HOLDS and provenance.basis is EvidenceKind.CANNED
+    is_unproven = evaluated.state is State.HOLDS and not provenance.is_evidence
     return replace(
         evaluated, state=State.NOT_COVERED if is_unproven else evaluated.state, provenance=provenance
     )
@@ -232,6 +258,11 @@ def group_by_section(judged: Iterable[EvaluatedLine]) -> tuple[Section, ...]:
         Section(title, tuple(group))
         for title, group in groupby(judged, lambda evaluated: evaluated.written.section)
     )
+
+
+def find_next_steps(run: Run, lines: Iterable[EvaluatedLine]) -> Section | None:
+    """Return the roadmap's first section, which a run reports beside its verdict if it tested a cluster."""
+    return None if run.provider == "none" else next(iter(group_by_section(lines)), None)
 
 
 def count_by_state(judged: Iterable[EvaluatedLine]) -> dict[State, int]:
@@ -264,6 +295,7 @@ def _encode_line(line: EvaluatedLine) -> dict[str, Any]:
         "scenarios": list(line.written.scenarios),
         "tested_against": provenance.basis.value if provenance else None,
         "stand_ins": [substitute.name for substitute in provenance.substitutes] if provenance else [],
+        "did_not_run": list(provenance.absent) if provenance else [],
     }
 
 

@@ -2,7 +2,7 @@
 
 A line is one capability in the roadmap checklist. It may list `products`, such as Gitea, and `parts`, the components
 that it involves. The absence of a substitute proves nothing: a product counts as tested only if the run observed it.
-A line's "basis" is the weakest `EvidenceKind` of its products or, if it lists none, of the substitutes for its parts.
+A line's "basis" is the weakest `EvidenceKind` of its products and of the substitutes for its parts.
 """
 
 from collections import Counter
@@ -41,19 +41,38 @@ _BASIS_BY_KIND = {
 
 @dataclass(frozen=True, slots=True)
 class Environment:
-    """The substitutes that runs recorded, and the image repositories of the pods that they observed."""
+    """The substitutes that runs recorded, the image repositories that they observed, and the roadmap's products."""
 
     stand_ins: tuple[StandIn, ...] = ()
     images: tuple[str, ...] = ()
+    products: tuple[Product, ...] = ()
 
     @classmethod
-    def from_runs(cls, runs: Sequence[Run | PastRun]) -> Environment:
+    def from_runs(cls, runs: Sequence[Run | PastRun], lines: Iterable[RoadmapLine]) -> Environment:
         """Combine runs on one cluster."""
         stand_ins: dict[tuple[str, str], StandIn] = {}
         for stand_in in (stand_in for run in runs for stand_in in run.stand_ins):
             stand_ins.setdefault((stand_in.name, stand_in.stands_for), stand_in)
         keys = {key for run in runs for key in run.versions if key.startswith(_IMAGE_PREFIX)}
-        return cls(tuple(stand_ins.values()), tuple(sorted(key.removeprefix(_IMAGE_PREFIX) for key in keys)))
+        return cls(
+            tuple(stand_ins.values()),
+            tuple(sorted(key.removeprefix(_IMAGE_PREFIX) for key in keys)),
+            tuple(dict.fromkeys(product for line in lines for product in line.products)),
+        )
+
+    def find_recorded(self, name: str) -> tuple[StandIn, ...]:
+        """Return the substitutes that the runs recorded for a product."""
+        return tuple(stand_in for stand_in in self.stand_ins if stand_in.stands_for == name)
+
+    def find_alternative(self, product: Product) -> tuple[StandIn, ...]:
+        """Return the image that runs in a product's role, if the product's own image does not run."""
+        image = None if self.find_image(product.images) else self.find_image(product.alternatives)
+        return (StandIn(image, product.name, "the cluster runs this image", PRODUCT),) if image else ()
+
+    def find_substitutes(self, part: str) -> tuple[StandIn, ...]:
+        """Return the recorded substitutes for a line's part, or else the observed one."""
+        product = next((product for product in self.products if product.name == part), Product(part))
+        return self.find_recorded(part) or self.find_alternative(product)
 
     def find_image(self, patterns: Collection[str]) -> str | None:
         """Return an image repository whose last path segments match one of the patterns."""
@@ -74,11 +93,21 @@ class Environment:
 
 @dataclass(frozen=True, slots=True)
 class Provenance:
-    """The products behind a line's result. ``observed`` has entries such as "Gitea: image gitea/gitea"."""
+    """The products behind a line's result. ``observed`` has entries such as "Gitea: image gitea/gitea".
+
+    ``absent`` has the products that the line's text names, but that did not run, and neither did another real product
+    in their role.
+    """
 
     basis: EvidenceKind
     substitutes: tuple[StandIn, ...] = ()
     observed: tuple[str, ...] = ()
+    absent: tuple[str, ...] = ()
+
+    @property
+    def is_evidence(self) -> bool:
+        """Whether passing scenarios verify the line."""
+        return self.basis is not EvidenceKind.CANNED and not self.absent
 
 
 def classify(stand_in: StandIn) -> EvidenceKind:
@@ -122,34 +151,30 @@ def trace_line(
             stand_in for stand_in in environment.stand_ins if classify(stand_in) is not EvidenceKind.CANNED
         ]
     else:
-        involved = [
-            stand_in for stand_in in environment.stand_ins if stand_in.stands_for in (line.parts or ())
-        ]
+        involved = [stand_in for part in line.parts or () for stand_in in environment.find_substitutes(part)]
     involved += [stand_in for name in executed for stand_in in environment.find_canned(name)]
-    bases = [product.basis for product in products]
-    # If the line lists products, they decide the basis, and only a canned response for another part weakens it.
-    # Otherwise every involved substitute counts, except another build of the named product, which weakens nothing.
-    weakening_bases = {EvidenceKind.CANNED} if products else set(EvidenceKind) - {EvidenceKind.NAMED}
-    bases += weakening_bases.intersection(map(classify, involved))
+    # Another build of a part weakens nothing, and does not identify the line's product either.
+    bases = {product.basis for product in products} | set(map(classify, involved)) - {EvidenceKind.NAMED}
     product_substitutes = [stand_in for product in products for stand_in in product.substitutes]
     return Provenance(
         find_weakest(bases),
         tuple(dict.fromkeys((*product_substitutes, *involved))),
         tuple(entry for product in products for entry in product.observed),
+        tuple(name for product in products for name in product.absent if name in line.text),
     )
 
 
 def _trace_product(product: Product, environment: Environment, passed: Collection[str]) -> Provenance:
-    recorded = tuple(stand_in for stand_in in environment.stand_ins if stand_in.stands_for == product.name)
+    recorded = environment.find_recorded(product.name)
     # A recorded substitute comes first, because its image may have the product's name.
     if recorded and (basis := find_weakest(map(classify, recorded))) is not EvidenceKind.NAMED:
-        return Provenance(basis, recorded)
+        return Provenance(basis, recorded, absent=(product.name,) if basis is EvidenceKind.IMITATION else ())
     if image := environment.find_image(product.images):
         return Provenance(EvidenceKind.NAMED, recorded, (f"{product.name}: image {image}",))
     if scenario_id := next((name for name in product.scenarios if name in passed), None):
         return Provenance(EvidenceKind.NAMED, recorded, (f"{product.name}: scenario {scenario_id}",))
-    if image := environment.find_image(product.alternatives):
-        return Provenance(
-            EvidenceKind.OTHER, (StandIn(image, product.name, "the cluster runs this image", PRODUCT),)
-        )
-    return Provenance(EvidenceKind.UNIDENTIFIED, recorded, (f"{product.name}: not observed",))
+    if alternative := environment.find_alternative(product):
+        return Provenance(EvidenceKind.OTHER, alternative)
+    # Without a list of the cluster's images, or for a product that has no image, nothing shows that it did not run.
+    absent = (product.name,) if product.images and environment.images else ()
+    return Provenance(EvidenceKind.UNIDENTIFIED, recorded, (f"{product.name}: not observed",), absent)

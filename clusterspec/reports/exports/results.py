@@ -42,6 +42,13 @@ def build_document(run: Run, judged: RunEvaluation) -> dict[str, Any]:
     return {**judged.derived(_describe_run, run), "roadmap": lines}
 
 
+def describe_next_steps(run: Run, judged: RunEvaluation) -> str:
+    """Return whether the first section of the run's roadmap is done, or "" if the run does not report it."""
+    lines = roadmap.evaluate_lines(run, judged, get_table(run, judged)) if run.roadmap else ()
+    section = roadmap.find_next_steps(run, lines)
+    return f"Roadmap, {section.sentence}" if section else ""
+
+
 def get_table(run: Run, judged: RunEvaluation) -> StateTable:
     """Return the state of the cluster with this run's results."""
     return judged.derived(_build_table, run)

@@ -76,6 +76,7 @@ def render(run: Run, judged: RunEvaluation, folder: Path, redactor: Redactor) ->
         digest=digest,
         untested=untested.list_untested(run, judged, table),
         roadmap_sections=roadmap.group_by_section(roadmap_lines),
+        next_steps=roadmap.find_next_steps(run, roadmap_lines),
         roadmap_counts=roadmap.count_by_state(roadmap_lines),
         roadmap_bases=roadmap.count_holding(roadmap_lines),
         pinned=count_pinned(run),

@@ -145,8 +145,9 @@ class Row:
 
     @property
     def provenance(self) -> Provenance | None:
-        """The strongest provenance of any place; for a red line, of a place where it is red."""
+        """The strongest provenance of any place; for a line that holds or is red, of a place where it does or is."""
         lines = [outcome.line for outcome in self.outcomes if self.state != RED or outcome.line.red]
+        lines = [line for line in lines if line.state is State.HOLDS or not self.holds]
         return min(
             (line.provenance for line in lines if line.provenance),
             key=lambda provenance: (list(EvidenceKind).index(provenance.basis), len(provenance.substitutes)),
@@ -193,7 +194,7 @@ def merge_runs(sources: Iterable[SourceRun]) -> CombinedRoadmap | None:
         return None
     ordered = tuple(place for name in sorted(by_place) for place in _split_place(name, by_place[name]))
     rows = (
-        Row(line, tuple(outcome for place in ordered for outcome in _evaluate_in_place(line, place)))
+        Row(line, tuple(outcome for place in ordered for outcome in _evaluate_in_place(line, place, newest)))
         for line in newest.lines
     )
     return CombinedRoadmap(newest.title, tuple(rows), ordered)
@@ -279,12 +280,12 @@ def _encode_outcome(outcome: Outcome) -> dict[str, Any]:
     }
 
 
-def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults) -> Iterator[Outcome]:
+def _evaluate_in_place(newest: RoadmapLine, place: ClusterResults, whole: Roadmap) -> Iterator[Outcome]:
     """Yield a line's outcome in one place, if the roadmap saved with that place's runs has the line or it is red."""
     if line := _choose_evaluation(newest, place):
         sources = _newest_first(place.sources[part.id] for part in line.parts if part.counts and part.result)
         written = replace(line.written, parts=newest.parts, products=newest.products)
-        environment = Environment.from_runs([source.run for source in sources])
+        environment = Environment.from_runs([source.run for source in sources], whole.lines)
         traced = roadmap.add_provenance(replace(line, written=written), environment)
         substitutes = traced.provenance.substitutes if traced.provenance else ()
         yield Outcome(place.name, traced, tuple(sources), substitutes)

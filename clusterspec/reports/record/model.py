@@ -487,7 +487,7 @@ class RoadmapLine:
 
     ``scenarios`` are the ids of all its scenarios, selected or not, and ``planned`` are the ones not built yet.
     Without ``roles``, all are required. ``parts`` names the components involved, as in `StandIn.stands_for`, or is
-    None if the roadmap does not say. ``products``, if any, determine what the line was tested against.
+    None if the roadmap does not say. ``products`` are its subject. The weakest of both is what it was tested against.
     """
 
     section: str

@@ -136,15 +136,19 @@ class Style:
 
 
 def format_digest(
-    run_digest: Digest, style: Style, now: datetime | None = None, *, scenarios: bool = False
+    run_digest: Digest, style: Style, now: datetime | None = None, *, scenarios: bool = False, lead: str = ""
 ) -> list[str]:
-    """Format a digest. ``now`` is the reference time; ``scenarios`` lists each cause's failed scenarios."""
+    """Format a digest. ``now`` is the reference time; ``scenarios`` lists each cause's failed scenarios.
+
+    ``lead`` is a sentence to print below the verdict.
+    """
     writer = _Writer(style, now or datetime.now(UTC), scenarios=scenarios or style.verbose)
     blocks = [
         [
             *_format_headline(run_digest, style),
             *writer.counts(run_digest.problems, "problem", "red"),
             *writer.counts(run_digest.warnings, "warning", "yellow"),
+            *(style.paragraph(lead) if lead else ()),
         ],
         *writer.entries(run_digest.problems, "problem", "red"),
         *writer.entries(run_digest.unobserved, "unobserved", "yellow"),

@@ -17,6 +17,7 @@ from clusterspec.journeys.features.loading import load_tags_by_id
 from clusterspec.reports.evaluation.digest import build_digest
 from clusterspec.reports.evaluation.roots import describe_clean_up_failure
 from clusterspec.reports.evaluation.run_evaluation import RunEvaluation, is_planned, profiles_for_tags
+from clusterspec.reports.exports import results
 from clusterspec.reports.live import LivePage
 from clusterspec.reports.pages import unfinished
 from clusterspec.reports.record import codec
@@ -351,7 +352,8 @@ class Recording:
         if self._config.getoption("tbstyle") != "no":  # pytest prints the collection errors itself
             printed = {text.ensure_full_stop(self.recorder.redactor.text(error)) for error in self.problems}
             digest = replace(digest, flaws=tuple(flaw for flaw in digest.flaws if flaw not in printed))
-        return ["", *console.format_digest(digest, style, scenarios=True)]
+        lead = results.describe_next_steps(self.recorder.run, self.judged)
+        return ["", *console.format_digest(digest, style, scenarios=True, lead=lead)]
 
     def causes(self) -> Iterable[str]:
         """Return the console summary without colours."""

@@ -165,6 +165,34 @@ def test_the_roadmap_appears_in_the_record_the_results_and_the_page(tmp_path):
     assert "1 fail, 1 in no run" in source
 
 
+@pytest.mark.parametrize(
+    ("names", "sentence"),
+    [
+        (["holds"], "done. 1 of 1 line holds (1 against an unidentified product)."),
+        (["was left out"] * 2, "not done. 0 of 2 lines hold. Open: 2 in no run."),
+        (
+            ["holds", "needs power", "does not hold", "was left out"],
+            (
+                "not done. 1 of 4 lines holds (1 against an unidentified product). "
+                "Open: “<does not hold” (fails); “<needs power” (not covered); 1 in no run."
+            ),
+        ),
+        (["is planned"] * 6, f"not done. 0 of 6 lines hold. Open: {'“<is planned” (planned); ' * 4}2 more."),
+    ],
+)
+def test_a_run_says_whether_the_first_section_is_done(tmp_path, names, sentence):
+    first = (RoadmapLine("Next steps", f"<{name}", (f"steps/made.py::{name}",)) for name in names)
+    made = run(*every_verdict(), roadmap=Roadmap("Plans", (*first, RoadmapLine("Later", "Not built"))))
+    assert results.describe_next_steps(made, evaluate_run(made)) == f"Roadmap, Next steps: {sentence}"
+    header = html.render(made, evaluate_run(made), tmp_path, Redactor()).partition("</header>")[0]
+    assert f"Next steps: {sentence.replace('<', '&lt;')}" in header
+
+
+def test_a_run_without_a_roadmap_or_without_a_cluster_has_no_next_steps():
+    for made in (run(*every_verdict()), replace(with_line("holds"), provider="none")):
+        assert results.describe_next_steps(made, evaluate_run(made)) == ""
+
+
 @pytest.mark.parametrize(("ways", "shown"), [(("slow", "quick"), 2), (("slow", "left out"), 0)])
 def test_times_of_alternatives_are_compared_only_if_both_pass(tmp_path, ways, shown):
     def way(name, seconds):

@@ -1,18 +1,21 @@
 """A roadmap line states what it was tested against, from what the run observed."""
 
 import json
+from dataclasses import replace
 
 import jsonschema
 import pytest
 
 from clusterspec.core.redaction.redactor import Redactor
 from clusterspec.lab import stand_ins, variants
+from clusterspec.lab.images import definitions
 from clusterspec.reports.evaluation.run_evaluation import evaluate_run
 from clusterspec.reports.evaluation.substitutes import BUILD, CANNED, IMITATION, KINDS, PRODUCT
 from clusterspec.reports.exports import results
 from clusterspec.reports.pages import html
 from clusterspec.reports.record import codec
 from clusterspec.reports.record.model import Product, Roadmap, RoadmapLine, Run, StandIn, Verdict
+from clusterspec.target.inventory import roadmap
 from tests.unit.reports.made import run, scenario
 
 VAULT = Product("Vault", images=("vault",), scenarios=("vault-version",), alternatives=("openbao",))
@@ -21,10 +24,10 @@ JELLYFIN_SCENARIO = "planned-service[Jellyfin, media streaming]"
 LAB_IMAGE = "clusterspec.lab/coredns"
 
 
-def make_run(name="responds", verdict=Verdict.PASS, images=(), substitutes=(), **line_keys):
+def make_run(name="responds", verdict=Verdict.PASS, images=(), substitutes=(), text="A line", **line_keys):
     return run(
         scenario(name, verdict, id=name),
-        roadmap=Roadmap("Plans", (RoadmapLine("Now", "A line", (name,), **line_keys),)),
+        roadmap=Roadmap("Plans", (RoadmapLine("Now", text, (name,), **line_keys),)),
         versions={f"image {image}": "1" for image in images},
         stand_ins=tuple(substitutes),
     )
@@ -52,6 +55,68 @@ def evaluate_line(recorded):
 def test_a_line_counts_as_tested_against_a_product_only_if_the_product_was_observed(image, kind, expected):
     substitutes = [] if kind is None else [StandIn("substitute", "Vault", kind=kind)]
     assert evaluate_line(make_run(images=[image], substitutes=substitutes, products=(VAULT,))) == expected
+
+
+@pytest.mark.parametrize(
+    ("kind", "expected"),
+    [(BUILD, "the named product"), (PRODUCT, "another real product"), (IMITATION, "an imitation")],
+)
+def test_a_substitute_for_a_part_decides_what_a_line_was_tested_against(kind, expected):
+    substitutes = [StandIn("a link", "Tailscale", kind=kind), StandIn("a script", "Reloader", kind=IMITATION)]
+    recorded = make_run(images=["vault"], substitutes=substitutes, products=(VAULT,), parts=("Tailscale",))
+    assert evaluate_line(recorded) == ("holds", expected)
+
+
+@pytest.mark.parametrize(
+    ("images", "expected"),
+    [(["openbao"], "another real product"), (["vault", "openbao"], "the named product")],
+)
+def test_an_observed_alternative_for_a_part_is_a_substitute(images, expected):
+    recorded = make_run(images=["gitea", *images], products=(Product("Gitea", ("gitea",)),), parts=("Vault",))
+    lines = (*recorded.roadmap.lines, RoadmapLine("Now", "Another line", products=(VAULT,)))
+    recorded = replace(recorded, roadmap=Roadmap("Plans", lines))
+    line, _ = results.build_document(recorded, evaluate_run(recorded))["roadmap"]["lines"]
+    assert line["tested_against"] == expected
+
+
+@pytest.mark.parametrize(
+    ("images", "kind", "state"),
+    [
+        (["vault"], None, "holds"),
+        (["openbao"], None, "holds"),
+        ([], None, "holds"),
+        (["busybox"], PRODUCT, "holds"),
+        (["busybox"], None, "not covered"),
+        (["vault"], IMITATION, "not covered"),
+    ],
+)
+def test_a_line_does_not_hold_for_a_product_that_it_names_and_that_did_not_run(tmp_path, images, kind, state):
+    substitutes = [] if kind is None else [StandIn("substitute", "Vault", kind=kind)]
+    recorded = make_run(images=images, substitutes=substitutes, text="Vault answers", products=(VAULT,))
+    document = results.build_document(recorded, evaluate_run(recorded))
+    jsonschema.validate(document, json.loads(results.SCHEMA_FILE.read_text()))
+    (line,) = document["roadmap"]["lines"]
+    assert (line["state"], line["did_not_run"]) == (state, [] if state == "holds" else ["Vault"])
+    page = html.render(recorded, evaluate_run(recorded), tmp_path, Redactor())
+    assert ("Vault did not run." in page) is (state != "holds")
+
+
+@pytest.mark.parametrize("product", ["Harbor", "Google Drive", "NFS", "Reloader"])
+def test_no_shipped_line_holds_for_a_product_that_the_lab_lacks(product):
+    named = [line for line in roadmap.read(roadmap.BUILTIN_ROADMAP).lines if product in line.text]
+    lines = tuple(
+        replace(line, scenarios=("passes",), roles=None)
+        for line in named
+        if product in {subject.name for subject in line.products}
+    )
+    versions = {
+        f"image clusterspec.lab/{image.name}": "1" for image in definitions.load(variants=["backlog"])
+    }
+    recorded = stand_ins.classify_substitutes(
+        run(scenario("passes", id="passes"), roadmap=Roadmap("Plans", lines), versions=versions), ["backlog"]
+    )
+    evaluated = results.build_document(recorded, evaluate_run(recorded))["roadmap"]["lines"]
+    assert {(line["state"], product in line["did_not_run"]) for line in evaluated} == {("not covered", True)}
 
 
 def test_only_a_passing_scenario_identifies_a_product():
@@ -97,7 +162,7 @@ def test_the_report_shows_the_substitute_beside_the_line(tmp_path):
     recorded = make_run(images=["vault"], substitutes=[keycloak], products=(VAULT,), parts=("authentik",))
     page = html.render(recorded, evaluate_run(recorded), tmp_path, Redactor())
     summary = page.partition(">A line<")[2].partition("</summary>")[0]
-    assert "Tested against <b>the named product</b>. For authentik: &lt;i&gt;Keycloak." in summary
+    assert "Tested against <b>another real product</b>. For authentik: &lt;i&gt;Keycloak." in summary
     jsonschema.validate(
         results.build_document(recorded, evaluate_run(recorded)), json.loads(results.SCHEMA_FILE.read_text())
     )
