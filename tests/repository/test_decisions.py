@@ -20,6 +20,7 @@ from pytest_bdd.parser import FeatureParser
 
 from clusterspec.bootstrap.repository import baseline, settings
 from clusterspec.bootstrap.repository.audit import Audit, Verdict, audit_repository
+from clusterspec.bootstrap.repository.catalogue import FEATURES, read_rule_scenarios
 from clusterspec.bootstrap.repository.decision import discover
 from clusterspec.bootstrap.repository.read import read
 from clusterspec.bootstrap.repository.reading.kustomize import Renderer, RenderOutput
@@ -28,7 +29,6 @@ from clusterspec.check.diagnosis import causes
 from clusterspec.check.diagnosis.scenario import Name
 from clusterspec.lab.faults.catalogue import map_causes_to_scenarios
 from clusterspec.lab.lab import REPOSITORY
-from clusterspec.runner.fixtures.repository import FEATURES, decisions
 
 HERE = Path(__file__).parent
 OBEYS, BREAKS = HERE / "obeys", HERE / "breaks"
@@ -135,12 +135,16 @@ def test_every_rule_has_a_scenario_with_its_decision_and_reason() -> None:
         feature = FeatureParser(str(file.parent), file.name).parse()
         for each in feature.scenarios.values():
             (step,) = each._steps
-            _, found, rule = step.name.partition("the repository has no violation of ")
-            if found:
+            for rule in (tag.removeprefix("rule:") for tag in each.tags if tag.startswith("rule:")):
                 (own,) = (tag.removeprefix("id:") for tag in each.tags if tag.startswith("id:"))
                 scenarios[rule] = Name(f"decisions/repository/{file.stem}", own)
-                assert decisions()[rule] == (each.name, str(each.description).strip())
-    assert scenarios.keys() == decisions().keys() == RULES.keys()
+                assert read_rule_scenarios()[rule][:3] == (
+                    each.name,
+                    str(each.description).strip(),
+                    step.name,
+                )
+    assert scenarios.keys() == read_rule_scenarios().keys() == RULES.keys()
+    assert len({scenario.statement for scenario in read_rule_scenarios().values()}) == len(RULES)
     assert [slug for slug, rule in RULES.items() if not known[rule.incident].explains(scenarios[slug])] == []
 
 

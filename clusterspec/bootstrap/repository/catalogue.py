@@ -1,14 +1,15 @@
-"""Read the title and rationale of each repository rule from its Gherkin scenario."""
+"""Read the title, rationale and statement of each repository rule from its Gherkin scenario."""
 
 import re
 from collections.abc import Mapping
 from functools import cache
+from typing import NamedTuple
 
 from clusterspec.core import paths
 
 STAGING_LABEL = "staged"
 FEATURES = paths.FEATURES / "decisions/repository"
-_RULE_SCENARIO = re.compile(r"Scenario: (.+)\n +(.+)\n +Then the repository has no violation of (\S+)")
+_RULE_SCENARIO = re.compile(r"@rule:(\S+).*\n +Scenario: (.+)\n +(.+)\n +Then (.+)")
 _NOT_COVERED = re.compile(r"Not covered: (.+)")
 CHANGE_RULES = {
     "data-is-kept": (
@@ -26,27 +27,27 @@ These rules have no scenario, because a test run has no earlier commit to compar
 """
 
 
-@cache
-def _read_features() -> tuple[str, ...]:
-    return tuple(file.read_text(encoding="utf-8") for file in sorted(FEATURES.glob("*.feature")))
+class RuleScenario(NamedTuple):
+    """The scenario that is tagged ``@rule:NAME``. ``statement`` is its only step, and ``not_covered`` its feature's."""
+
+    title: str
+    rationale: str
+    statement: str
+    not_covered: str
 
 
 @cache
-def read_rule_descriptions() -> Mapping[str, tuple[str, str]]:
-    """Map each rule name to the title and description of its scenario."""
-    return {
-        rule: (title, rationale)
-        for text in _read_features()
-        for title, rationale, rule in _RULE_SCENARIO.findall(text)
-    }
+def read_rule_scenarios() -> Mapping[str, RuleScenario]:
+    """Map each rule name to its scenario."""
+    scenarios: dict[str, RuleScenario] = {}
+    for file in sorted(FEATURES.glob("*.feature")):
+        text = file.read_text(encoding="utf-8")
+        not_covered = match[1] if (match := _NOT_COVERED.search(text)) else ""
+        for rule, title, rationale, statement in _RULE_SCENARIO.findall(text):
+            scenarios[rule] = RuleScenario(title, rationale, statement, not_covered)
+    return scenarios
 
 
 def describe_rule(rule: str) -> tuple[str, str]:
     """Return the title and rationale of a rule, including the rules of ``--against``."""
-    return CHANGE_RULES.get(rule) or read_rule_descriptions()[rule]
-
-
-def read_not_covered_note(rule: str) -> str:
-    """Return the "Not covered" note from a rule's feature file."""
-    text = next(feature for feature in _read_features() if f"no violation of {rule}\n" in feature)
-    return match[1] if (match := _NOT_COVERED.search(text)) else ""
+    return CHANGE_RULES.get(rule) or read_rule_scenarios()[rule][:2]

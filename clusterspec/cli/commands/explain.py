@@ -56,7 +56,7 @@ def _run_explain(args: argparse.Namespace) -> CommandResult:
 
 def _explain_name(text: str, scenarios: Mapping[str, ScenarioDefinition], file: Path | None) -> CommandResult:
     name = text.removeprefix("@").removeprefix("id:").partition("[")[0]
-    repository_rules = [*catalogue.read_rule_descriptions(), *catalogue.CHANGE_RULES, "unread", "waivers"]
+    repository_rules = [*catalogue.read_rule_scenarios(), *catalogue.CHANGE_RULES, "unread", "waivers"]
     if name in repository_rules and name not in scenarios:
         return decisions_output.explain_rule(name)
     if name in scenarios:

@@ -270,7 +270,7 @@ def list_rules(decisions: Iterable[Decision]) -> CommandResult:
             "rule": decision.slug,
             "on": decision.applies is not settings.disabled_reason,
             "warns": decision.warns,
-            "decision": catalogue.read_rule_descriptions()[decision.slug][0],
+            "decision": catalogue.read_rule_scenarios()[decision.slug].title,
         }
         for decision in decisions
     ]
@@ -285,9 +285,7 @@ def list_rules(decisions: Iterable[Decision]) -> CommandResult:
 def explain_rule(slug: str) -> CommandResult:
     """Explain a rule: its requirement, its rationale, and how to enable or disable it."""
     rule = discover().get(slug)
-    title, rationale = (
-        CHECKS_WITHOUT_SCENARIO[slug] if rule is None else catalogue.read_rule_descriptions()[slug]
-    )
+    title, rationale = CHECKS_WITHOUT_SCENARIO[slug] if rule is None else catalogue.describe_rule(slug)
     fields = {"Why": rationale}
     if rule is not None:
         known_issue = causes.discover()[rule.incident]
@@ -301,7 +299,7 @@ def explain_rule(slug: str) -> CommandResult:
         fields |= {
             "Symptom": known_issue.symptom,
             "Cure": known_issue.remediation,
-            "Not covered": catalogue.read_not_covered_note(slug),
+            "Not covered": catalogue.read_rule_scenarios()[slug].not_covered,
             "By default": f'{default}. To change it, write {key} = ["{slug}"] into {settings.FILE_NAME}.',
         }
     if slug in catalogue.CHANGE_RULES:

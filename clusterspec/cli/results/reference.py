@@ -7,7 +7,7 @@ from clusterspec.core import paths, text
 from clusterspec.core.findings import catalogue, slugs
 from clusterspec.core.findings.rule import Rule
 from clusterspec.core.state import atomic
-lazy from clusterspec.bootstrap.repository.catalogue import read_rule_descriptions
+lazy from clusterspec.bootstrap.repository.catalogue import read_rule_scenarios
 
 PAGE = paths.ROOT / "docs/check/findings.md"
 _INTRODUCTION = """\
@@ -94,7 +94,7 @@ def render_page() -> str:
 def _format_repository_checks() -> str:
     rows = (
         f"| `{name}` | {title} | {', '.join(slugs.CASES.get(name, ()))} |\n"
-        for name, (title, _) in sorted(read_rule_descriptions().items())
+        for name, (title, *_) in sorted(read_rule_scenarios().items())
     )
     return "".join(("## Repository checks\n\n| rule | requirement | known issues |\n|---|---|---|\n", *rows))
 

@@ -54,7 +54,7 @@ class StepDefinition:
     @property
     def is_shared_step(self) -> bool:
         """Whether clusterspec defines the step for all features."""
-        return self.function.__module__.startswith("clusterspec.journeys.")
+        return self.function.__module__.startswith(("clusterspec.journeys.", "clusterspec.runner."))
 
     @property
     def is_builtin_step(self) -> bool:

@@ -47,7 +47,7 @@ def pytest_bdd_apply_tag(tag: str, function: Callable[..., Any]) -> bool | None:
     name, colon, argument = tag.partition(":")
     if not colon:
         return None
-    if name not in {*TAGS_WITH_ARGUMENT, log.INCIDENT} or not argument:
+    if name not in {*TAGS_WITH_ARGUMENT, log.INCIDENT, "rule"} or not argument:
         known_tags = " and ".join(f"@{tag_name}:…" for tag_name in TAGS_WITH_ARGUMENT)
         raise pytest.UsageError(f"the tag @{tag} is not known; tags with an argument are {known_tags}")
     if name == scenarios.TOUCHES and argument not in scenarios.LOCKABLE_RESOURCES:
@@ -55,7 +55,7 @@ def pytest_bdd_apply_tag(tag: str, function: Callable[..., Any]) -> bool | None:
         raise pytest.UsageError(
             f"the tag @{tag} is not known; @touches: must be followed by one of {resources}"
         )
-    if name not in {"id", "needs"}:
+    if name not in {"id", "needs", "rule"}:
         getattr(pytest.mark, name)(argument)(function)
     return True
 

@@ -118,7 +118,10 @@ def register(pluginmanager: pytest.PytestPluginManager, names: Iterable[str]) ->
 def rewrite_assertions() -> None:
     """Have pytest add the compared values to the failures of built-in and shared steps."""
     pytest.register_assert_rewrite(
-        "clusterspec.steps", "clusterspec.journeys.shared", "clusterspec.journeys.steps"
+        "clusterspec.steps",
+        "clusterspec.journeys.shared",
+        "clusterspec.journeys.steps",
+        "clusterspec.runner.fixtures.repository_steps",
     )
 
 
