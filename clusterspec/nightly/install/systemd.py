@@ -30,6 +30,10 @@ _HOME_DIRS = ("/home", "/root")
 _TEMP_DIRS = ("/tmp", "/var/tmp")  # noqa: S108 - only to recognise them
 _INHERITED_VARIABLES = ("KUBECONFIG", "REQUESTS_CA_BUNDLE", "SSL_CERT_FILE")
 """Path variables that the service inherits from the installer's environment."""
+_SESSION_PROGRAM = re.compile(
+    r"(?m)(?:^|[/;|&(`] *)(secret-tool|kwallet-query|keyring|pass|gopass|bw|rbw)(?=\s+\S)"
+)
+"""A call of a password manager that is unlocked at login, in a command with one argument on each line."""
 _SYSUSERS_ENTRY = f'u {USER} - "Nightly runs of the cluster specification" {STATE_DIR}\n'
 
 
@@ -107,8 +111,18 @@ class Service:
         files = ", ".join(self.plan.variables(needed=True))
         required = f"{account}the folder {self.credentials}{f' with the files {files}' if files else ''}"
         return [
-            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNIT_DIR}, and need {required}."
+            f"Nothing is installed, and no heartbeat was sent. The units belong in {_UNIT_DIR}, and need {required}.",
+            *self.warn_about_login_session(),
         ]
+
+    def warn_about_login_session(self) -> Iterator[str]:
+        """Yield a warning for each credential whose command reads a keyring, which is locked for a service."""
+        for name, credential in self.plan.inventory.credentials.items():
+            if call := _SESSION_PROGRAM.search("\n".join(credential.command or ())):
+                yield (
+                    f"warning: credentials.{name} runs {call[1]}, which needs a login session, and a timer has none. "
+                    f'Set environment = "X" instead, and save the value in {self.credentials}/X.'
+                )
 
     def trial(self, service: str, output: Path) -> str:
         """Derive a unit that keeps all settings of ``service`` but only sends the first heartbeat."""
@@ -213,6 +227,7 @@ def install(service: Service) -> Iterator[str]:
         f"{path} is missing: scenarios that need it will have the verdict unknown"
         for path in service.list_missing_credentials(needed=False)
     )
+    yield from service.warn_about_login_session()
     yield f"waiting for the first heartbeat of the service, as the user {service.user}"
     yield from _send_first_heartbeat(service)
     _run_command("systemctl", "enable", f"{service.unit}.timer")

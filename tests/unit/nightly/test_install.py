@@ -251,3 +251,24 @@ def test_installed_runs_keep_the_context_that_was_current_at_installation(write,
     inventory = with_fixed_context(load(file))
     order = NightlyConfig(inventory, file, "smoke", tmp_path, tmp_path, ExistingProvider(inventory))
     assert "--context=staging" in order.arguments(tmp_path)
+
+
+@pytest.mark.parametrize(
+    ("command", "program"),
+    [
+        (["secret-tool", "lookup", "service", "vault"], "secret-tool"),
+        (["/usr/bin/pass", "show", "vault"], "pass"),
+        (["sh", "-c", "cd /; secret-tool lookup service vault | base64 -d"], "secret-tool"),
+        (["sops", "decrypt", "--extract", "pass"], ""),
+    ],
+)
+def test_a_credential_that_needs_a_login_session_gets_a_warning(write, tmp_path, command, program):
+    file = described(tmp_path)
+    document = tomllib.loads(file.read_text())
+    document["credentials"]["vault-root"] = {"command": command}
+    file.write_text(tomli_w.dumps(document))
+    status, said = write(file)
+    warnings = [
+        line.partition(", which needs a login session")[0] for line in said.splitlines() if "login" in line
+    ]
+    assert (status, warnings) == (0, [f"warning: credentials.vault-root runs {program}"] * bool(program))
