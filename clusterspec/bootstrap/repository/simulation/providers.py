@@ -85,6 +85,9 @@ class Providers:
     def _index_chart(self, release: HelmRelease, member: Member) -> None:
         for target in _list_chart_targets(release):
             self._providers[target].append((member.installed, member))
+        for obj in _list_installed_objects(release):
+            if name := _get_copied_name(obj):
+                self._copied[name].append(member.installed)
         for hook in filter(_is_early_hook, release.rendered or ()):
             for target in (_to_target(hook), *references.list_written_targets(hook)):
                 self._providers[target].append((member.exists, member))
@@ -95,8 +98,7 @@ class Providers:
             self._providers[target].append((member.exists, member))
         usable = member.ready if _USABLE_WHEN_READY.fullmatch(obj.kind) else member.exists
         self._providers[_to_target(obj)].append((member.installed if obj.kind == PVC else usable, member))
-        written = list(references.list_written_targets(obj))
-        for target in written:
+        for target in references.list_written_targets(obj):
             # An operator writes its Secrets before the database or other workload is ready.
             self._providers[target].append(
                 (member.exists if obj.kind == "Cluster" else member.written, member)
@@ -114,8 +116,8 @@ class Providers:
             }
             for name in filter(None, names):
                 self._copied[str(name)].append(member.exists)
-        elif (written or obj.kind in ("ConfigMap", "Secret")) and _is_copied(obj):
-            self._copied[written[0].name if written else obj.name].append(member.ready)
+        elif name := _get_copied_name(obj):
+            self._copied[name].append(member.ready)
 
     def add_namespace(self, name: str, step: Step) -> None:
         """Record that a step creates a Namespace that has no manifest there."""
@@ -316,10 +318,13 @@ def _is_main_operator_resource(obj: RenderedObject) -> bool:
     return is_main_kind and not obj.group.endswith("k8s.io")
 
 
-def _is_copied(obj: RenderedObject) -> bool:
-    """Whether annotations ask a controller to copy a Secret or ConfigMap to other namespaces."""
+def _get_copied_name(obj: RenderedObject) -> str:
+    """Return the name of the Secret or ConfigMap that annotations ask a controller to copy to other namespaces."""
+    written = next(references.list_written_targets(obj), None)
+    if not (written or obj.kind in ("ConfigMap", "Secret")):
+        return ""
     keys = (str(path[-1]) for path, _ in walk_values(obj.body) if "annotations" in path[-2:-1])
-    return any(map(_COPY_ANNOTATION.search, keys))
+    return (written or obj).name if any(map(_COPY_ANNOTATION.search, keys)) else ""
 
 
 def _is_early_hook(obj: RenderedObject) -> bool:

@@ -31,6 +31,10 @@ from clusterspec.core.jsonobjects import filter_mappings, walk_strings, walk_val
 GATEWAY_GROUP = "gateway.networking.k8s.io"
 Provider = Member | Unit
 """An object or release, or a unit whose manifests are remote."""
+_READING_KIND = re.compile(
+    r"\w*(?:Issuer|SecretStore)|(?:External|Push)Secret|Certificate|Middleware|IngressRoute"
+)
+"""Custom resources that only read the Secrets that they name, except for those that the bootstrap model knows."""
 _DESCRIPTIVE_KIND = re.compile(r".*(Monitor|Rule|Dashboard|Datasource|Policy|Probe|ScrapeConfig|Endpoint)")
 """Custom resources that have no readiness, so that their CRD is enough."""
 _ADDRESS = re.compile(
@@ -154,7 +158,7 @@ class Prerequisites:
                 )
                 may_create = (
                     is_operated
-                    and obj.kind not in {"ExternalSecret", "Certificate", "Middleware", "IngressRoute"}
+                    and not _READING_KIND.fullmatch(obj.kind)
                     and (target.name.startswith(obj.name) or target.name in _list_strings(obj.get("spec")))
                 )
             if may_create and get_namespace(member) in {target.namespace, ""}:

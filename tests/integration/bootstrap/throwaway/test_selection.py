@@ -552,3 +552,39 @@ def test_source_at_a_hostname_of_the_cluster_is_an_obstacle_unless_it_is_externa
     assert [obstacle.advice.rpartition(": ")[2] for obstacle in obstacles] == count * [
         'external_hosts = ["registry.home.example"]'
     ]
+
+
+@pytest.mark.parametrize(("kind", "is_creator"), [("Issuer", False), ("SecretStore", False), ("Grant", True)])
+def test_an_issuer_or_store_does_not_create_the_secret_that_it_reads(select, kind, is_creator):
+    other = manifest(kind, "zone", "example.org/v1", spec={"apiKeySecretRef": {"name": "api-key"}})
+    files = with_flux(
+        {
+            "k8s/zone/all.yaml": other,
+            "k8s/wiki/all.yaml": server("wiki", envFrom=[{"secretRef": {"name": "api-key"}}]),
+            "k8s/blog/all.yaml": server("blog"),
+        }
+    )
+    obstacles = [obstacle.what for obstacle in select(files, "wiki").selection.obstacles]
+    assert (
+        "Deployment apps/wiki needs Secret apps/api-key, which nothing creates" not in obstacles
+    ) is is_creator
+
+
+@pytest.mark.parametrize("annotation", ["reflector.v1.k8s.emberstack.com/reflection-auto-enabled", "other"])
+def test_a_secret_that_a_chart_marks_for_copying_brings_that_chart(select, annotation):
+    secret = manifest("Secret", "api-key", namespace="dns", metadata={"annotations": {annotation: "true"}})
+    source = {"kind": "GitRepository", "name": "flux-system", "namespace": "flux-system"}
+    chart = {"chart": {"spec": {"chart": "./charts/zone", "sourceRef": source}}}
+    files = with_flux(
+        {
+            "charts/zone/Chart.yaml": "apiVersion: v2\nname: zone\nversion: 1.0.0\n",
+            "charts/zone/templates/secret.yaml": secret,
+            "k8s/zone/all.yaml": manifest(
+                "HelmRelease", "zone", "helm.toolkit.fluxcd.io/v2", "dns", spec=chart
+            ),
+            "k8s/wiki/all.yaml": server("wiki", envFrom=[{"secretRef": {"name": "api-key"}}]),
+        }
+    )
+    selection, is_copied = select(files, "wiki").selection, annotation != "other"
+    is_missing = any("Secret apps/api-key" in obstacle.what for obstacle in selection.obstacles)
+    assert ("zone" in selection.deployed, is_missing) == (is_copied, not is_copied)
