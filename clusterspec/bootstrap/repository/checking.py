@@ -76,6 +76,11 @@ def load_audit_config(
     )
 
 
+def list_platform_rules() -> list[str]:
+    """Return the rules that are off by default, and on for the reference platform (`cluster.conventions`)."""
+    return [slug for slug, rule in discover().items() if rule.optional]
+
+
 def rules_enabled_by_baseline(baseline_file: Path | None) -> set[str]:
     """Return the optional rules that stay enabled because the baseline has entries for them."""
     try:

@@ -19,6 +19,7 @@ lazy from clusterspec.bootstrap.repository.decision import discover
 lazy from clusterspec.bootstrap.repository.reading import programs
 lazy from clusterspec.bootstrap.repository.waivers import UNREAD_RULE
 lazy from clusterspec.cli.results import decisions_output
+lazy from clusterspec.target.inventory.load import enables_conventions
 lazy from clusterspec.target.resources import process_locks
 
 _HELP_DETAILS = """\
@@ -40,6 +41,11 @@ def add(commands: parsing.Commands) -> None:
         default=Path(),
         metavar="FOLDER",
         help="the checkout (default: .)",
+    )
+    parsing.add_shared_option(
+        parser,
+        "--inventory",
+        help="with cluster.conventions, this file enables the reference platform's rules (default: inventory.toml)",
     )
     parser.add_argument(
         "--rules", action="store_true", help="list the rules and whether each is enabled in FOLDER"
@@ -113,12 +119,14 @@ def _check_repository(args: argparse.Namespace) -> CommandResult:
     _validate_args(args)
     root: Path = args.repository.absolute()
     baseline_file = (args.baseline or root / baseline.FILE_NAME).absolute()
+    inventory = parsing.find_inventory_file(args)
+    platform_rules = checking.list_platform_rules() if inventory and enables_conventions(inventory) else []
     try:
         audit_config = checking.load_audit_config(
             root,
             (args.waivers or root / waivers.WAIVERS_FILE_NAME).absolute(),
             None if args.write_baseline or args.no_baseline else baseline_file,
-            (*args.enable, *args.only, *checking.rules_enabled_by_baseline(baseline_file)),
+            (*args.enable, *args.only, *platform_rules, *checking.rules_enabled_by_baseline(baseline_file)),
         )
     except stored.BadFile as error:
         raise Failure(str(error)) from None

@@ -292,7 +292,7 @@ def explain_rule(slug: str) -> CommandResult:
         if rule.warns:
             default = "a warning; the check fails only if --against shows that the finding is new"
         elif rule.optional:
-            default = "off, because many repositories deliberately do not follow this rule"
+            default = "off without cluster.conventions, because many repositories do not follow this rule"
         else:
             default = "on"
         key = "enable" if rule.warns or rule.optional else "disable"

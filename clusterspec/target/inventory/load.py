@@ -89,6 +89,18 @@ def describes_cluster(path: Path) -> bool:
     return bool(sections & document.keys() or cluster_keys - _CHECK_KEYS.keys())
 
 
+def enables_conventions(path: Path) -> bool:
+    """Return whether a file describes the reference platform, whatever its other keys say. Raises InventoryErrors."""
+    document = _read_toml(path)
+    _refuse_newer(document, path)
+    deciding_keys = {
+        section: {key: table[key]}
+        for section, key in (("cluster", "conventions"), ("node", "services"))
+        if key in (table := mapping_or_empty(document, section))
+    }
+    return validate_document(deciding_keys, path).conventions
+
+
 def _refuse_newer(document: dict[str, object], path: Path) -> None:
     version = document.get(VERSION_KEY)
     if type(version) is int and FORMAT.version < version < sys.maxsize:

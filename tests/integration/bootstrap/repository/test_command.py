@@ -233,3 +233,31 @@ def test_pre_commit_hook_can_write_sarif_into_the_repository(run, tmp_path):
     assert (program, command) == ("clusterspec", "decisions")
     assert run(LATEST, *words, "--sarif=decisions.sarif")[0] == 1
     assert (tmp_path / "decisions.sarif").is_file()
+
+
+TALOS = 'schema = 1\n[node]\nservices = "talos"\n[credentials]\nkubeconfig.file = "destroyed"\n'
+
+
+@pytest.mark.parametrize(
+    ("files", "options", "is_on"),
+    [
+        ({}, (), False),
+        ({"inventory.toml": TALOS}, (), True),
+        ({"inventory.toml": f"{TALOS}[cluster]\nconventions = false\n"}, (), False),
+        ({"inventory.toml": "[all.hosts]\nweb = {}\n"}, (), False),
+        ({"suite/mine.toml": "[cluster]\nconventions = true\n"}, ("--inventory=suite/mine.toml",), True),
+        ({"inventory.toml": TALOS, "clusterspec-decisions.toml": 'disable = ["only-dns01"]\n'}, (), False),
+    ],
+)
+def test_conventions_enable_the_platform_rules_unless_the_repository_disables_them(
+    run, files, options, is_on
+):
+    rules = {
+        row["rule"]: row for row in json.loads(run(files, "--rules", "--output=json", *options)[1])["rules"]
+    }
+    assert (rules["only-dns01"]["on"], rules["secrets-not-literal"]["warns"]) == (is_on, True)
+
+
+def test_an_invalid_value_of_conventions_is_an_error(run):
+    status, said = run({"inventory.toml": '[cluster]\nconventions = "yes"\n'})
+    assert (status, "cluster.conventions" in said) == (4, True)
