@@ -1,4 +1,4 @@
-"""`talosctl health`: Talos' own checks of a cluster (`pkg/cluster/check` in Talos 1.11).
+"""`talosctl health`: Talos' own checks of a cluster (`pkg/cluster/check` in Talos 1.11 to 1.15).
 
 They run one after another. Each is repeated until it passes, so the first that fails hides the later ones.
 """
@@ -230,6 +230,9 @@ def run_health_checks(
     arguments = (
         "--endpoints",
         control_planes,
+        # Since 1.14, `health` requires exactly one node, and a talosconfig may have none or several.
+        "--nodes",
+        addresses[0],
         "health",
         "--server=false",
         f"--wait-timeout={within:g}s",
