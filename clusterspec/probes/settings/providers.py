@@ -13,7 +13,7 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.core.jsonobjects import JsonObject, get_list, get_mapping, require_shape
 from clusterspec.core.kube.fields import SCRATCH_NAME_PATTERN
 from clusterspec.probes.capacity.levels import Expiry
-from clusterspec.probes.settings.recorded import Settings, flatten_json
+from clusterspec.probes.settings.recorded import GENERATED_PLACEHOLDER, Settings, flatten_json
 
 KeycloakRequest = Callable[[str, str], Any]
 """A Keycloak API client: takes an HTTP method and an absolute path, and returns the decoded JSON response."""
@@ -60,6 +60,7 @@ _AUTHENTIK_IGNORED_FIELDS = frozenset(
         *("settings", "users", "flow_set"),
         *("background", "export_url", "bound_to", "launch_url", "fingerprint_sha1", "fingerprint_sha256"),
         *("cert_expiry", "certificate_download_url", "private_key_download_url", "provider", "providers"),
+        *("pbm_uuid", "password_device"),
     }
 )
 
@@ -182,7 +183,12 @@ def read_authentik_settings(listed: AuthentikLister) -> Settings:
         subject = policy_or_group or get_mapping(resource, "user_obj").get("username")
         target = names.get(resource["target"], "an object")
         objects[f"authentik binding {target}: {subject}"] = {**resource, "user": None}
-    for resource in objects.values():
+    for name, resource in objects.items():
+        if "external_host" in resource:  # a proxy provider, whose client ID cannot be set
+            resource["client_id"] = GENERATED_PLACEHOLDER
+        if name.startswith("authentik application "):  # a provider's number depends on the order of creation
+            backchannel = get_list(resource, "backchannel_providers_obj")
+            resource["backchannel_providers"] = [provider["name"] for provider in backchannel]
         resource["served by"] = get_mapping(resource, "provider_obj").get("name")
         resource["serves"] = [provider["name"] for provider in get_list(resource, "providers_obj")]
     return {

@@ -20,6 +20,11 @@ CANARY_PREFIX = "canary-clusterspec-"
 DECLARED_BY_KEY = "declared by"
 """Marks an object written only by GitOps or the product itself. Its changes are not drift."""
 SECRET_PLACEHOLDER = "(a secret)"  # noqa: S105 - not a secret
+GENERATED_PLACEHOLDER = "(generated)"
+"""Replaces a value that the server chooses, such as a creation time. Such a field is never compared."""
+_TIMESTAMP = re.compile(r"\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(?:\.\d+)?(?:Z|[+-]\d\d:?\d\d)?")
+_DEADLINE_KEY = re.compile(r"expir|valid|until|before|after|deadline", re.IGNORECASE)
+"""Matches the keys of timestamps that an administrator sets."""
 _GENERATED_ID = re.compile(r"[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}|(?<=auth_)([a-z]+)_[0-9a-f]{8}\b")
 _USERINFO = re.compile(r"(?<=://)[^/@\s]+@")
 _SIGNED_URL_QUERY = re.compile(
@@ -58,7 +63,8 @@ def flatten_json(value: object, without: Collection[str] = (), prefix: str = "")
     """Flatten a JSON value into a mapping from dotted keys to strings.
 
     Empty values are omitted, as are the keys listed in `without`, at any depth. Lists are sorted and joined. If a
-    key's name suggests a secret, its value is replaced by `SECRET_PLACEHOLDER`.
+    key's name suggests a secret, its value is replaced by `SECRET_PLACEHOLDER`. A timestamp that is not a deadline
+    is replaced by `GENERATED_PLACEHOLDER`, because products add such fields in new releases.
     """
     if isinstance(value, list):
         items = cast("list[Any]", value)
@@ -83,6 +89,8 @@ def flatten_json(value: object, without: Collection[str] = (), prefix: str = "")
     text = str(value).lower() if isinstance(value, bool) else str(value)
     if isinstance(value, str) and is_secret(prefix) and text.lower() not in {"true", "false"}:
         return {prefix: SECRET_PLACEHOLDER}
+    if _TIMESTAMP.fullmatch(text) and not _DEADLINE_KEY.search(prefix.rpartition(".")[2]):
+        return {prefix: GENERATED_PLACEHOLDER}
     text = _USERINFO.sub("…@", _GENERATED_ID.sub("(an id)", _strip_signature(text)))
     return {prefix: _PEM.sub(r"(\1)", text)}
 
@@ -129,7 +137,8 @@ def _describe_changes(old: Mapping[str, str], new: Mapping[str, str]) -> Iterato
     for key in sorted({*old, *new} - {DECLARED_BY_KEY}):
         # A stored file of accepted settings may still contain the signature of a signed URL.
         before, after = _strip_signature(old.get(key, "")), new.get(key, "")
-        if before != after:
+        # The accepted settings may lack a generated field, or have its value.
+        if before != after and (after or before) != GENERATED_PLACEHOLDER:
             if "\n" in before + after:  # for multi-line values, show only the lines that differ
                 first, second = before.splitlines(), after.splitlines()
                 removed = " ".join(line.strip() for line in first if line not in second)

@@ -183,6 +183,57 @@ def test_authentik_settings_use_names_instead_of_ids_so_a_rebuild_is_not_drift()
     ]
 
 
+def _read_authentik_build(build, *, backchannel="scim", client_id="wiki", expires="2030-01-01T00:00:00Z"):
+    """Read objects with the fields of authentik 2026.11. Every value that the server chooses depends on `build`."""
+    numbers = {"wiki": build, "proxy": 10 - build, "scim": 20 + build}
+    created = f"2027-01-0{build}T03:04:05.678901Z"
+    proxy = {"pk": numbers["proxy"], "name": "proxy", "client_id": f"random{build}"}
+    lists = {
+        "/policies/all/": [{"pk": str(uuid.uuid4()), "name": "deny", "created": created}],
+        "/core/users/": [{"username": "ann", "password_device": build, "attributes": {"expires": expires}}],
+        "/core/applications/?superuser_full_list=true": [
+            {
+                "slug": "wiki",
+                "backchannel_providers": [numbers["scim"]],
+                "backchannel_providers_obj": [{"pk": numbers["scim"], "name": backchannel}],
+            }
+        ],
+        "/providers/oauth2/": [{"pk": numbers["wiki"], "name": "wiki", "client_id": client_id}, proxy],
+        "/providers/proxy/": [{**proxy, "external_host": "https://a.example"}],
+    }
+    return providers.read_authentik_settings(lambda path: lists.get(path, []))
+
+
+def test_values_that_authentik_generates_are_not_drift_after_a_rebuild():
+    assert find_drift(_read_authentik_build(1), _read_authentik_build(2)) == []
+
+
+@pytest.mark.parametrize(
+    ("change", "message"),
+    [
+        ({"backchannel": "ldap"}, "backchannel_providers: scim → ldap"),
+        ({"client_id": "other"}, "client_id: wiki → other"),
+        (
+            {"expires": "2040-01-01T00:00:00Z"},
+            "attributes.expires: 2030-01-01T00:00:00Z → 2040-01-01T00:00:00Z",
+        ),
+    ],
+)
+def test_values_that_an_administrator_sets_are_drift_after_a_rebuild(change, message):
+    (finding,) = find_drift(_read_authentik_build(1), _read_authentik_build(2, **change))
+    assert finding.message == message
+
+
+@pytest.mark.parametrize("accepted", [{}, {"added_on": "2026-12-01T00:00:00Z"}])
+def test_a_timestamp_that_a_new_release_adds_is_not_drift_from_an_older_baseline(accepted):
+    present = flatten_json({"added_on": "2027-01-02 03:04:05+01:00"})
+    assert find_drift({"Policy p": accepted}, {"Policy p": present}) == []
+    assert find_drift({"Policy p": present}, {"Policy p": {}}) == []
+    assert named(find_drift({"Policy p": present}, {"Policy p": {"added_on": "never"}})) == [
+        "Policy p: SettingChanged"
+    ]
+
+
 @pytest.mark.parametrize(
     ("name", "kept", "ends"),
     [
