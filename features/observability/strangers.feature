@@ -7,7 +7,7 @@ Feature: Logs and metrics are closed to anonymous clients
   @id:stores-refuse-strangers
   @needs:<store>
   Scenario Outline: No published address serves <store> to anonymous clients
-    Each row is a monitoring server: Prometheus, Alertmanager, the log store, the trace store and Grafana.
+    Each row is a monitoring server: Prometheus, Alertmanager, Loki, the trace store and Grafana.
 
     Then the server for <store> answers the operator, and no Ingress, route or Service exposes it anonymously
 

@@ -1,5 +1,5 @@
 @planned
-Feature: The planned services respond, and redirect public logins to the identity provider
+Feature: The planned services respond, and redirect public logins to authentik
   When this fails, users see an error page or a certificate warning, or anonymous users can access the service.
   Not covered: completing a login, stored data, the services' own functions.
 
@@ -22,8 +22,8 @@ Feature: The planned services respond, and redirect public logins to the identit
 
   @id:planned-service-login
   @needs:acme @needs:internet @needs:services.identity.host
-  Scenario Outline: <service> redirects logins to the identity provider
-    Then from the public internet a login to <service> leads to the identity provider
+  Scenario Outline: <service> redirects logins to authentik
+    Then from the public internet a login to <service> leads to authentik
 
     Examples:
       | service       |

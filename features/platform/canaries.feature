@@ -18,11 +18,11 @@ Feature: Applications keep their existing data
 
   @id:identity-provider-canary
   @needs:acme @needs:credentials.identity-admin @needs:identity @needs:internet
-  Scenario: The identity provider still has an existing user
+  Scenario: authentik still has an existing user
     Given the canary is created once
-    And the identity provider stores a disabled user
+    And authentik stores a disabled user
     When the canary is checked in every run
-    Then the identity provider still has the canary
+    Then authentik still has the canary
 
   @id:matrix-canary
   @needs:acme @needs:application=matrix @needs:credentials.matrix-registration @needs:internet
@@ -50,11 +50,11 @@ Feature: Applications keep their existing data
 
   @id:registry-canary
   @needs:acme @needs:conventions @needs:services.registry.host
-  Scenario: The registry still serves an existing image
+  Scenario: Harbor still serves an existing image
     Given the canary is created once
-    And the registry stores a small image
+    And Harbor stores a small image
     When the canary is checked in every run
-    Then the registry still has the canary
+    Then Harbor still has the canary
 
   @id:prometheus-canary
   @needs:metrics
@@ -75,9 +75,9 @@ Feature: Applications keep their existing data
 
   @id:log-store-canary
   @needs:logs
-  Scenario: The log store still has an earlier line
+  Scenario: Loki still has an earlier line
     Given the canary is created once
-    And the log store receives a line
+    And Loki receives a line
     When the canary is checked in every run
-    Then the log store still has the canary
-    When the canary in the log store is renewed, so that it does not expire
+    Then Loki still has the canary
+    When the canary in Loki is renewed, so that it does not expire

@@ -1,6 +1,6 @@
 @conformance
-Feature: Users talk in private rooms
-  The chat server is a Matrix homeserver.
+Feature: Users talk in private Matrix rooms
+  The Matrix homeserver is Synapse.
 
   When this fails, users can sign in, but cannot find a room, get no messages, or cannot send a picture.
   Not covered: federation, encryption, calls, push notifications.

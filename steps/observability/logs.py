@@ -101,7 +101,7 @@ def one_pod_prints_long_lines(printers: LoggingPods, inventory: Inventory) -> Pr
 
 @then(
     parsers.parse(
-        "each of the {count:d} lines reaches the log store in time and exactly once, with its namespace, pod and node"
+        "each of the {count:d} lines reaches Loki in time and exactly once, with its namespace, pod and node"
     )
 )
 def lines_are_found(
@@ -114,7 +114,7 @@ def lines_are_found(
     )
 
 
-@then("both reach the log store in time and are not truncated")
+@then("both reach Loki in time and are not truncated")
 def long_lines_are_found(
     settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], printed: Printed
 ) -> None:
@@ -125,7 +125,7 @@ def long_lines_are_found(
     )
 
 
-@then("the log store has lines from every namespace in which a pod has logged in the last hour")
+@then("Loki has lines from every namespace in which a pod has logged in the last hour")
 def namespaces_are_logged(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], api: Api) -> None:
     settles(
         lambda: pipeline().find_missing_namespaces(shipping.list_running_pods(api), time.time()),
@@ -133,7 +133,7 @@ def namespaces_are_logged(settles: AwaitNoFindings, pipeline: Callable[[], Pipel
     )
 
 
-@then("the log store has the latest lines that the kubelets return for the running pods")
+@then("Loki has the latest lines that the kubelets return for the running pods")
 def pods_are_logged(
     settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], api: Api, requires: RequirePrerequisite
 ) -> None:
@@ -167,9 +167,7 @@ def lines_are_steady(
     requires(past.has_baseline, "there are too few earlier readings to determine the usual log rate")
 
 
-@then(
-    "the log store has the required retention setting, and lines as far back as its age and that retention allow"
-)
+@then("Loki has the required retention setting, and lines as far back as its age and that retention allow")
 def lines_are_kept(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], inventory: Inventory) -> None:
     settings = inventory.logs
     settles(
@@ -181,7 +179,7 @@ def lines_are_kept(settles: AwaitNoFindings, pipeline: Callable[[], Pipeline], i
     )
 
 
-@then("the projected logs for the retention period fit the log store's size limit and its volume")
+@then("the projected logs for the retention period fit Loki's size limit and its volume")
 def lines_fit(
     settles: AwaitNoFindings, monitoring: Monitoring, record: Recorder, unsupported: StopAsUnsupported
 ) -> None:

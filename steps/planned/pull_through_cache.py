@@ -38,7 +38,7 @@ ImagesByPod = dict[str, Image]
 
 
 @given(
-    "one image from each of several upstream registries, which neither the cache nor a node has",
+    "one image from each of several upstream registries, which neither Harbor's cache nor a node has",
     target_fixture="images",
 )
 def unseen_images(inventory: Inventory, api: Api, cache: RegistryCache, record: Recorder) -> list[Image]:
@@ -59,7 +59,7 @@ def _pick_uncached_images(inventory: Inventory, api: Api, cache: RegistryCache) 
     ]
 
 
-@given("these images were pulled once through the cache, with all their layers")
+@given("these images were pulled once through Harbor's cache, with all their layers")
 def pulled_once(cache: RegistryCache, images: list[Image]) -> None:
     # Pull directly, because a node would skip the layers that it already has from other images.
     for image in images:
@@ -100,7 +100,7 @@ def pods_use_images(scratch: Scratch, inventory: Inventory, images: list[Image],
     return pullers
 
 
-@then("the pods run, and the cache has these images")
+@then("the pods run, and Harbor's cache has these images")
 def pods_run(
     api: Api, scratch: Scratch, eventually: Wait, cache: RegistryCache, pullers: ImagesByPod
 ) -> None:

@@ -42,7 +42,7 @@ def _query_application(
     return planned.probe_product(loopback, host_of(inventory, service), service, None, port=port)
 
 
-@then(parsers.parse("from the public internet a login to {service} leads to the identity provider"))
+@then(parsers.parse("from the public internet a login to {service} leads to authentik"))
 def login_leads_to_provider(
     internet: Vantage, inventory: Inventory, acme: Acme, record: Recorder, service: str
 ) -> None:

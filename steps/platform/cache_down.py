@@ -15,7 +15,7 @@ FAULT = "registry_down"
 """The name of the injectable fault that scales the registry to zero replicas."""
 
 
-@when("the cache is down")
+@when("Harbor's cache is down")
 def cache_is_down(breaking: ActiveFaults, eventually: Wait, cache: RegistryCache, image: Image) -> None:
     breaking.inject(FAULT)
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
@@ -27,7 +27,7 @@ def cache_is_down(breaking: ActiveFaults, eventually: Wait, cache: RegistryCache
         )
 
 
-@when("the cache is up again")
+@when("Harbor's cache is up again")
 def cache_is_up(breaking: ActiveFaults, eventually: Wait, cache: RegistryCache, image: Image) -> None:
     breaking.revert()
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
@@ -39,7 +39,7 @@ def cache_is_up(breaking: ActiveFaults, eventually: Wait, cache: RegistryCache, 
         )
 
 
-@then("the cache does not have the image")
+@then("Harbor's cache does not have the image")
 def cache_lacks_image(eventually: Wait, cache: RegistryCache, image: Image) -> None:
     # Each ingress pod detects the cache's recovery independently, and any of them may serve the request.
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):

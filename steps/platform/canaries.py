@@ -13,10 +13,7 @@ from clusterspec.probes.waiting import Timeouts
 
 scenarios("platform/canaries.feature")
 
-_APPLICATION = (
-    "(?P<application>Gitea|the identity provider|Matrix|Vault|PowerDNS|the registry|Prometheus|Alertmanager"
-    "|the log store)"
-)
+_APPLICATION = "(?P<application>Gitea|authentik|Matrix|Vault|PowerDNS|Harbor|Prometheus|Alertmanager|Loki)"
 _READ_TIMEOUTS = Timeouts(within=15.0, every=2.0)
 """Lost data does not return, so this only allows for a new item to become visible and for a failed request."""
 

@@ -19,7 +19,7 @@ scenarios("platform/image_push.feature")
 
 
 @when(
-    parsers.parse("an image with a layer of {megabytes:d} MB is pushed to the registry"),
+    parsers.parse("an image with a layer of {megabytes:d} MB is pushed to Harbor"),
     target_fixture="reference",
 )
 def image_is_pushed(

@@ -25,7 +25,7 @@ Mirrors = Mapping[str, tuple[Mirror, ...]]
 """The configured registry mirrors, keyed by node name."""
 
 
-@then("the cache has the image")
+@then("Harbor's cache has the image")
 def cache_has_image(eventually: Wait, cache: RegistryCache, image: Image) -> None:
     with blaming(CACHE_STATE_DIFFERS, cache.ref(image.registry)):
         eventually(
@@ -61,7 +61,7 @@ def _find_missing_mirrors(configured: tuple[Mirror, ...], inventory: Inventory) 
     }
 
 
-@then("each mirror tries the cache first and the upstream registry last")
+@then("each mirror tries Harbor's cache first and the upstream registry last")
 def mirrors_fall_back(found: Mirrors, inventory: Inventory) -> None:
     cache = inventory.host_of("registry")
     misordered = [

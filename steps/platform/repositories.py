@@ -73,7 +73,7 @@ def user_has_pushed(
     )
 
 
-@then("the Git server shows the commit, and the address to which it was pushed")
+@then("Gitea shows the commit, and the address to which it was pushed")
 def commit_is_shown(eventually: Wait, pushed: PushedRepository) -> None:
     eventually(
         lambda: tuple(pushed.hosted.check_push_visible(pushed.commit)),

@@ -91,7 +91,7 @@ def cache(workstation: Vantage, inventory: Inventory, at_node: GetNodeVantage, a
     return RegistryCache(workstation, node_mirrors, acme.chosen.roots)
 
 
-@given("an image that neither the cache nor a node has", target_fixture="image")
+@given("an image that neither Harbor's cache nor a node has", target_fixture="image")
 def unseen_image(cache: RegistryCache, inventory: Inventory, api: Api, eventually: Wait) -> Image:
     """Return the first image in `registry.unseen` that is neither cached nor present on a node."""
     node_images = workload_images.list_node_images(api)
