@@ -120,6 +120,12 @@ class DigestEntry:
         return source.observations if source else ()
 
     @property
+    def substitutes(self) -> tuple[str, ...]:
+        """The sentences that say which substitutes ran instead of the products that the scenarios name."""
+        results = self.root.results if self.root else ()
+        return tuple(dict.fromkeys(sentence for result in results for sentence in result.substitutes))
+
+    @property
     def step(self) -> NextStep:
         """The remediation, split into a description and a command."""
         return NextStep.from_remediation(self.cause.remediation)

@@ -28,6 +28,7 @@ from clusterspec.core.findings.catalogue import list_names
 from clusterspec.core.findings.slugs import format_reason
 from clusterspec.reports.evaluation import changes, failed_step, findings, pins, selection, throwaway, trends
 from clusterspec.reports.evaluation.changes import Changes
+from clusterspec.reports.evaluation.named_products import ProductSubstitutes
 from clusterspec.reports.evaluation.pins import PLANNED
 from clusterspec.reports.evaluation.scenario_result import ScenarioResult
 from clusterspec.reports.evaluation.states import StateTable, build_table
@@ -135,6 +136,11 @@ def evaluate_run(run: Run, history: Sequence[PastRun] = (), later: Sequence[Past
         )
         for scenario in throwaway.attribute_skipped_scenarios(run)
     )
+    if run.kind != CHECK:
+        substitutes = ProductSubstitutes(run)
+        results = tuple(
+            replace(result, substitutes=substitutes.describe(result.scenario)) for result in results
+        )
     known = tuple(result for result in results if result.known)
     counts = dict.fromkeys(Verdict, 0) | Counter(result.verdict for result in results if not result.known)
     mismatches, notes = ([], []) if run.kind == CHECK else pins.compare(run, results)

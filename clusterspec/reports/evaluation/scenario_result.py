@@ -17,6 +17,7 @@ class ScenarioResult:
         vantage: The network location from which this step sent its requests.
         known: True if the failure is expected: the expected results (the pins file) name its cause as a known
             issue, or the user has accepted all its causes.
+        substitutes: A sentence for each product that the scenario names, but that a substitute replaced.
 
     """
 
@@ -28,6 +29,7 @@ class ScenarioResult:
     observed: str = ""
     vantage: str = ""
     known: bool = False
+    substitutes: tuple[str, ...] = ()
 
     @property
     def red(self) -> bool:

@@ -75,11 +75,11 @@ class Environment:
         return self.find_recorded(part) or self.find_alternative(product)
 
     def find_image(self, patterns: Collection[str]) -> str | None:
-        """Return an image repository whose last path segments match one of the patterns."""
-        for image in self.images:
-            if any(fnmatchcase(f"/{image}", f"*/{pattern}") for pattern in patterns):
-                return image
-        return None
+        """Return an image repository whose last path segments match a pattern. Earlier patterns win."""
+        matches = (
+            image for pattern in patterns for image in self.images if fnmatchcase(f"/{image}", f"*/{pattern}")
+        )
+        return next(matches, None)
 
     def find_canned(self, scenario_id: str) -> list[StandIn]:
         """Return the stubs for the products that a Scenario Outline id names in brackets, as in ``id[Gitea]``."""

@@ -372,7 +372,12 @@ class _Writer:
             yield from style.paragraph(
                 f"Scenarios: {text.join_with_and(list(entry.scenarios), limit)}", "dim"
             )
+        yield from self._format_substitutes(entry)
         yield from style.next_step(entry.step)
+
+    def _format_substitutes(self, entry: DigestEntry) -> Iterator[str]:
+        for sentence in entry.substitutes[: None if self.uncut else _NAMES_SHOWN]:
+            yield from self.style.paragraph(sentence, "dim")
 
     def _format_message(self, cause: Cause) -> Iterator[str]:
         style = self.style
