@@ -196,6 +196,11 @@ class Bootstrap(Protocol):
 class Provider(Protocol):
     """Builds and destroys the cluster under test."""
 
+    @property
+    def failed_phase(self) -> str:
+        """The phase at which this run's rebuild has stopped without a working cluster, or ""."""
+        ...
+
     def build(self) -> Target: ...
     def destroy(self) -> None: ...
     def generation(self) -> str:

@@ -2,7 +2,8 @@
 
 import dataclasses
 import json
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Generator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from pathlib import Path
@@ -23,6 +24,9 @@ lazy from clusterspec.check.drift import baseline
 lazy from clusterspec.lab import machine
 lazy from clusterspec.lab.units.discovery import discover as discover_units
 
+MESSAGES = "rebuild messages"
+"""The topic of the shared state with the warnings of a rebuild, each under "text"."""
+_FAILED_PHASES = "failed phases"
 _VERIFIED_IDENTITIES = "identities"
 
 
@@ -114,12 +118,31 @@ class RecordingProvider:
 
     def destroy(self) -> None:
         """Destroy the running target by its layers, and record the phases. The next ``build`` completes the rebuild."""
-        provider = self._create_provider(build_listener.BuildListener(self._config), "destroy")
-        if getattr(provider, "has_layers", True):
-            getattr(provider, "begin_rebuild", provider.destroy)()
-            self._destroyed = True
-        else:
-            provider.destroy()
+        collector = _PhaseCollector("destroy")
+        listener = ListenerGroup((collector, build_listener.BuildListener(self._config)))
+        provider = self._create_provider(listener, collector.build)
+        with self._blocking_on_failure(provider, collector):
+            _get_rebuild_method(provider, "begin_rebuild", provider.destroy)()
+        self._destroyed = True
+
+    @property
+    def failed_phase(self) -> str:
+        """The phase at which this run's rebuild has stopped without a working cluster, or ""."""
+        return find_failed_phase(self._config)
+
+    @contextmanager
+    def _blocking_on_failure(self, provider: Provider, collector: _PhaseCollector) -> Generator[None]:
+        shared_state = get_shared_state(self._config)
+        try:
+            yield
+        except Exception:
+            if not getattr(provider, "has_settled", False):
+                failed = (phase.unit for phase in collector.phases if phase.outcome is Outcome.FAILED)
+                shared_state.add_record(_FAILED_PHASES, {"phase": next(failed, collector.build)})
+            raise
+        finally:
+            for text in getattr(provider, "warnings", ()):
+                shared_state.add_record(MESSAGES, {"text": text})
 
     def generation(self) -> str:
         """Return an id that changes with each build of the target; constant for a cluster that is never rebuilt."""
@@ -132,16 +155,18 @@ class RecordingProvider:
 
     def build(self) -> Target:
         """Build the cluster, or complete an existing one, and record the bootstrap, even if it fails."""
-        from_nothing = not self.generation()
+        from_nothing = self._destroyed or not self.generation()
         label = f"bootstrap {len(list_bootstraps(self._config)) + 1}"
         collector, completes_rebuild, self._destroyed = _PhaseCollector(label), self._destroyed, False
         pauses = ArtifactWaitTimer()
         listener = ListenerGroup((collector, pauses, build_listener.BuildListener(self._config)))
         builder = self._create_provider(listener, label)
         try:
-            target = (
-                getattr(builder, "end_rebuild", builder.build)() if completes_rebuild else builder.build()
-            )
+            if completes_rebuild:
+                with self._blocking_on_failure(builder, collector):
+                    target = _get_rebuild_method(builder, "end_rebuild", builder.build)()
+            else:
+                target = builder.build()
         finally:
             record = {
                 "from_nothing": from_nothing,
@@ -207,6 +232,10 @@ class RecordingProvider:
         return provider
 
 
+def _get_rebuild_method[T](provider: Provider, name: str, default: Callable[[], T]) -> Callable[[], T]:
+    return getattr(provider, name, default) if getattr(provider, "has_layers", True) else default
+
+
 class Hooks:
     """The hook by which the project's own tests replace the target."""
 
@@ -234,6 +263,11 @@ def planned_units(provider: Provider) -> Mapping[str, tuple[str, ...]]:
     if units is None and hasattr(provider, "lab"):
         units = discover_units
     return {unit.name: tuple(unit.needs) for unit in units()} if units else {}
+
+
+def find_failed_phase(config: pytest.Config) -> str:
+    """Return the phase at which this run's rebuild has stopped without a working cluster, in any process, or ""."""
+    return next((record["phase"] for record in get_shared_state(config).records(_FAILED_PHASES)), "")
 
 
 def list_bootstraps(config: pytest.Config) -> tuple[Bootstrap, ...]:

@@ -22,7 +22,7 @@ from clusterspec.probes.refusals import use_ledger
 from clusterspec.reports.publish import PAGE
 from clusterspec.reports.record import gitignore, store
 from clusterspec.reports.text import console
-from clusterspec.runner import check_mode, harmless_choices, options, target, throwaway
+from clusterspec.runner import building, check_mode, harmless_choices, options, rebuilding, target, throwaway
 from clusterspec.runner.collection import broken_features, refresh
 from clusterspec.runner.display import build_listener, interrupts, streams
 from clusterspec.runner.display.progress import log_detail, print_progress
@@ -37,6 +37,7 @@ from clusterspec.runner.verdicts import NotRun
 from clusterspec.target.no_cluster import NO_CLUSTER, ClusterlessTarget
 from clusterspec.target.progress.forecast import TimedStage
 from clusterspec.target.target import Target
+lazy from clusterspec.bootstrap.rebuild.handover import CRON_JOB_NOTE
 
 OWNER = "clusterspec-owner"
 """The name under which `RunController` is registered as a pytest plugin."""
@@ -145,10 +146,12 @@ class RunController:
             print_progress(self.config, "reading the repository")
             self.recording.check_repository()
         if needs_target and not failure and target.is_lab(self.config):
-            from_scratch = any(entry.phase == "bootstrap" for entry in selected)
+            from_scratch = any(entry.needs_new_cluster for entry in selected)
             # A lab that was kept is used and kept again, unless the run has bootstrap scenarios.
             self.built = from_scratch or not target.provider_of(self.config).generation()
             failure = self._build(terminal, anew=from_scratch)
+        elif needs_target and not failure and target.starts_with_build(self.config, selected):
+            failure = rebuilding.build_destroyed_cluster(self.config)
         if failure:
             get_shared_state(self.config).break_target(failure)
             self._continue_without_cluster(failure)
@@ -184,6 +187,8 @@ class RunController:
         if (cluster := options.get_inventory(self.config).cluster).provider != "none":
             print_progress(self.config, f"attaching to {cluster.name}")
         try:
+            if any(entry.needs_new_cluster for entry in selected):
+                rebuilding.require_prerequisites(self.config, selected)
             failure = target.check(self.config, selected)
         except pytest.UsageError:
             # The scenarios of a refused run do not belong in the history. `runner.evidence.attempt` records the
@@ -311,6 +316,8 @@ class RunController:
             self.cleanup.close()
         except Exception as error:  # noqa: BLE001 - the rest must be cleaned up too
             self.recording.problem(f"A fault of this run was not restored: {error}")
+        if options.get_settings(self.config).rebuild:
+            self._record_new_cluster()
         if not self.built:
             return
         if throwaway.is_selected(self.config):
@@ -335,6 +342,17 @@ class RunController:
                 provider.remove()
             except Exception as error:  # noqa: BLE001 - the verdicts must be written in any case
                 self.recording.problem(f"The lab was not removed: {error}")
+
+    def _record_new_cluster(self) -> None:
+        """Make a run that has rebuilt the user's cluster describe the new one, and add the rebuild's messages."""
+        for record in get_shared_state(self.config).records(building.MESSAGES):
+            self.recording.add_note(record["text"])
+        if building.find_failed_phase(self.config) or not building.list_bootstraps(self.config):
+            return
+        self.recording.add_note(CRON_JOB_NOTE)
+        if options.has_old_cluster(self.config):
+            with contextlib.suppress(NotRun, CannotObserve):
+                self.recording.record_target(target.get_target(self.config), {})
 
     def pytest_terminal_summary(self, terminalreporter: Any) -> None:
         """Print the run's result and the path of the report."""

@@ -29,6 +29,7 @@ from clusterspec.target.consent import PLAN_OPTION, Consent
 from clusterspec.target.inventory import InventoryErrors, ParsedInventory, load
 from clusterspec.target.inventory.problem import UserError
 from clusterspec.target.private_ca import trust_ca
+lazy from clusterspec.bootstrap.rebuild import start
 lazy from clusterspec.bootstrap.throwaway import settings
 lazy from clusterspec.lab.variants import composition
 lazy from clusterspec.probes.browser import launch
@@ -70,7 +71,9 @@ class Settings:
     @property
     def rebuild(self) -> Consent | None:
         """The user's confirmations for rebuilding a real cluster; None without ``--target=terraform``."""
-        consent = Consent(self.confirmed, self.plan, inventory=self.inventory, secrets=self.secrets)
+        consent = Consent(
+            self.confirmed, self.plan, inventory=self.inventory, secrets=self.secrets, by_pytest=True
+        )
         return consent if self.provider == "terraform" else None
 
     @property
@@ -90,6 +93,7 @@ _LAST_FAILED_PLUGIN = "lfplugin-collwrapper"
 
 SETTINGS = pytest.StashKey[Settings]()
 INVENTORY = pytest.StashKey[ParsedInventory]()
+_HAS_OLD_CLUSTER = pytest.StashKey[bool]()
 
 
 def parse_path(text: str) -> Path:
@@ -280,6 +284,7 @@ def pytest_configure_node(node: Any) -> None:
     run_settings = get_settings(node.config)
     node.workerinput["clusterspec_run"] = run_settings.run_id
     node.workerinput["clusterspec_out"] = str(run_settings.out)
+    node.workerinput["clusterspec_has_old_cluster"] = has_old_cluster(node.config)
 
 
 @pytest.hookimpl(tryfirst=True)
@@ -373,10 +378,12 @@ def get_inventory(config: pytest.Config) -> ParsedInventory:
     if INVENTORY not in config.stash:
         run_settings = get_settings(config)
         try:
+            destroyed = not has_old_cluster(config)
             loaded = (
-                load(run_settings.inventory)
+                load(run_settings.inventory, destroyed=destroyed)
                 if run_settings.is_controller
-                else load(run_settings.inventory, note=lambda _: None)
+                # By now the controller may have destroyed the cluster, and with it the kubeconfig.
+                else load(run_settings.inventory, destroyed=bool(run_settings.rebuild), note=lambda _: None)
             )
         except InventoryErrors as error:
             raise pytest.UsageError(str(error)) from None
@@ -388,6 +395,20 @@ def get_inventory(config: pytest.Config) -> ParsedInventory:
         _trust_inventory_ca(config, loaded)
         config.stash[INVENTORY] = _apply_kubeconfig_options(config, loaded)
     return config.stash[INVENTORY]
+
+
+def has_old_cluster(config: pytest.Config) -> bool:
+    """Return False if ``--target=terraform`` found the cluster destroyed, or its rebuild interrupted, at the start."""
+    run_settings = get_settings(config)
+    if not run_settings.rebuild or run_settings.worker:
+        return getattr(config, "workerinput", {}).get("clusterspec_has_old_cluster", True)
+    if _HAS_OLD_CLUSTER not in config.stash:
+        try:
+            inventory = load(run_settings.inventory, destroyed=True, note=lambda _: None)
+            config.stash[_HAS_OLD_CLUSTER] = start.has_old_cluster(inventory, run_settings.plan)
+        except (UserError, InventoryErrors) as error:
+            raise pytest.UsageError(str(error)) from None
+    return config.stash[_HAS_OLD_CLUSTER]
 
 
 def _load_for_throwaway(config: pytest.Config) -> ParsedInventory:

@@ -49,6 +49,7 @@ APPLICATION_FIXTURES = frozenset(
     {"_api_if_any", "canary", "credential", "internet", "sentence", "vps", "windows", "workstation"}
 )
 """The fixtures that use the target, but also work if it has no cluster."""
+_NOT_DESTROYED = "\n  note: it is not rebuilt, because nothing shows that it was destroyed"
 _UNNAMED_CLUSTER = "the inventory does not name its cluster: run `clusterspec init`"
 
 
@@ -121,13 +122,17 @@ def check(config: pytest.Config, selected: tuple[SelectedScenario, ...]) -> str:
             return ""
     except UserError as problem:
         raise pytest.UsageError(str(problem)) from None
+    if starts_with_build(config, selected):
+        _check_rebuild_consent(config, provider)
+        return ""
     try:
         target = provider.attach()
     except UserError as problem:
         config.stash[REFUSED] = isinstance(problem, Refusal)
         if isinstance(problem, Refusal):
             raise pytest.UsageError(str(problem)) from None
-        return str(problem)  # an unreachable cluster is a finding, not a usage error
+        # An unreachable cluster is a finding, not a usage error.
+        return f"{problem}{_NOT_DESTROYED if options.get_settings(config).rebuild else ''}"
     disrupting_phases = {
         entry.phase for entry in selected if _is_disruptive(entry.phase, entry.scenario.tags, provider)
     }
@@ -137,6 +142,11 @@ def check(config: pytest.Config, selected: tuple[SelectedScenario, ...]) -> str:
         _check_rebuild_consent(config, provider)
     _cache_target(config, target)
     return ""
+
+
+def starts_with_build(config: pytest.Config, selected: Collection[SelectedScenario]) -> bool:
+    """Return whether the run has to build the user's cluster before its first scenario, because there is none."""
+    return not options.has_old_cluster(config) and any(entry.needs_new_cluster for entry in selected)
 
 
 def _check_rebuild_consent(config: pytest.Config, provider: RecordingProvider) -> None:

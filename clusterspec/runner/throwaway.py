@@ -15,7 +15,7 @@ from clusterspec.reports.record.model import Fact, Run, Verdict
 from clusterspec.reports.record.recorder import Recorder
 from clusterspec.runner import options, throwaway_selection
 from clusterspec.runner.building import list_bootstraps
-from clusterspec.runner.collection import layout, scenarios
+from clusterspec.runner.collection import bootstrap_profile, layout, scenarios
 from clusterspec.runner.display.progress import print_progress
 from clusterspec.runner.scheduling.restart_check import PHASE_HERE, RESTART_CHECK
 from clusterspec.runner.verdicts import NotRun
@@ -40,7 +40,6 @@ KUBECTL_NOTE = (
 )
 _SESSION = pytest.StashKey["Session"]()
 _WORKER_KEY = "clusterspec_applications"
-_SELECTION_MARK = pytest.Mark("bootstrap", (), {}, _ispytest=True)
 _EXPLAINING_SCENARIO = "units-converge-without-help"
 _WEBSITES_SCENARIO = "selected-applications-answer"
 _CAPABILITY_TAGS = frozenset({"requires:rebuild", f"requires:{NAME}"})
@@ -157,18 +156,11 @@ def pytest_before_selection(config: pytest.Config, items: list[pytest.Item]) -> 
         if is_unselected or not is_suitable:
             unsuitable.append(item)
         elif is_own:
-            item.own_markers.append(_SELECTION_MARK)
+            bootstrap_profile.join(item)
         elif scenarios.get_name(item).id == RESTART_CHECK:
             item.stash[PHASE_HERE] = "conformance"
     config.hook.pytest_deselected(items=unsuitable)
     items[:] = [item for item in items if item not in unsuitable]
-
-
-@pytest.hookimpl(trylast=True, specname="pytest_collection_modifyitems")
-def pytest_after_selection(items: list[pytest.Item]) -> None:
-    """Remove the marker again, so that the user's scenarios keep their phase and their profile."""
-    for item in items:
-        item.own_markers[:] = [mark for mark in item.own_markers if mark is not _SELECTION_MARK]
 
 
 def _suits_throwaway(item: pytest.Item, *, is_own: bool) -> bool:

@@ -29,8 +29,9 @@ class Consent:
         resume: Whether to continue an interrupted rebuild.
         procedure: Whether a resumed rebuild repeats or skips the user's own bootstrap command (the procedure)
             if that has already run. None repeats the command unless it built every Terraform layer.
-        inventory: The inventory file, which appears in suggested commands.
+        inventory: The inventory file, which receives the new identity and appears in suggested commands.
         secrets: How much the plan may read from Secrets. With "none" or "names", it trusts backups without them.
+        by_pytest: Whether the command is pytest, which resumes an interrupted rebuild without an option.
 
     """
 
@@ -40,6 +41,7 @@ class Consent:
     procedure: Literal["repeat", "skip"] | None = None
     inventory: Path | None = None
     secrets: Literal["none", "names", "referenced", "keys"] = "referenced"
+    by_pytest: bool = False
 
 
 def read_current_identity(target: Target) -> str:
@@ -93,5 +95,5 @@ def require_consent(
                 f"{actual_identity}, but consent was "
                 f"given for {pinned}"
             ),
-            "correct the kubeconfig; after a rebuild, update cluster.identity",
+            "correct the kubeconfig; after a manual rebuild, update cluster.identity",
         )

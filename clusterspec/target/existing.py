@@ -111,7 +111,7 @@ class ExistingProvider:
         if cluster.identity is not None and actual_identity != cluster.identity:
             raise WrongCluster(
                 f"{context} leads to the cluster {actual_identity}, but the inventory pins {cluster.identity}",
-                "use the right kubeconfig and context; after a rebuild, update cluster.identity",
+                "use the right kubeconfig and context; after a manual rebuild, update cluster.identity",
             )
         if expected_version is not None and version != expected_version:
             raise WrongCluster(

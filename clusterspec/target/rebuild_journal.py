@@ -31,6 +31,8 @@ UNDONE_ENTRY = "undone"
 """The entry that marks a completed phase for repetition."""
 DESTROY_ENTRY_PREFIX = "applies "
 """Prefix of the entry written before a layer's destroy plan or the destroy command runs."""
+NO_DESTROY_ENTRY = f"{DESTROY_ENTRY_PREFIX}no plan"
+"""The entry that starts the rebuild of a cluster that was already destroyed. No layer can have this name."""
 
 
 def journals_dir(cluster: str) -> Path:
@@ -131,7 +133,7 @@ class Journal:
 
     @property
     def applied(self) -> bool:
-        """Whether a destroy plan or the destroy command was started, so that resources may have been deleted."""
+        """Whether the old cluster may be gone: its destroy was started, or there was nothing to destroy."""
         return any(entry["what"].startswith(DESTROY_ENTRY_PREFIX) for entry in self.entries)
 
     @property
@@ -177,7 +179,7 @@ def list_predecessors(identity: str) -> tuple[str, ...]:
             plan = journal.folder / AGREEMENT_FILE
             if (journal.last("built") or {}).get("identity") == chain[-1] and plan.exists():
                 chain.append(json.loads(plan.read_bytes())["identity"])
-    return tuple(name for name in dict.fromkeys(chain) if name != identity)
+    return tuple(name for name in dict.fromkeys(chain) if name and name != identity)
 
 
 def read_last_server_url(cluster: str) -> str:

@@ -12,7 +12,7 @@ Feature: Every website has a certificate from the selected ACME environment
     Background:
       Given the websites of the cluster
 
-    @id:website-chain-of-environment @readonly @smoke
+    @id:website-chain-of-environment @readonly @smoke @acceptance
     @needs:vips.ingress
     Scenario: Every website serves a certificate chain from the selected ACME environment
       Then every website's chain verifies with the chosen environment's roots
@@ -22,7 +22,7 @@ Feature: Every website has a certificate from the selected ACME environment
     Scenario: No website serves a certificate chain from the other ACME environment
       Then no website's chain verifies with the other environment's roots
 
-    @id:certificate-names-website @readonly @smoke
+    @id:certificate-names-website @readonly @smoke @acceptance
     @needs:vips.ingress
     Scenario: Every certificate is valid for its website
       Each certificate must stay valid for `acme.days_left` days (default: 25).
@@ -38,7 +38,7 @@ Feature: Every website has a certificate from the selected ACME environment
 
   Rule: Issuance
 
-    @id:certificates-issued @readonly
+    @id:certificates-issued @readonly @acceptance
     @needs:acme
     Scenario: Every Certificate is issued
       The last step applies only if `cluster.conventions` is true.

@@ -6,12 +6,12 @@ Feature: The parent zone delegates the domain to the VPS
   When this fails, some resolvers find no website, and DNS-01 challenges fail.
   Not covered: DNSSEC, IPv6, a public name server on a second machine.
 
-  @id:parent-delegates @readonly
+  @id:parent-delegates @readonly @acceptance
   @needs:dns.parent_server @needs:services.test-app @needs:vantages.vps.address
   Scenario: The parent zone delegates the domain with glue records
     Then the parent's referral has exactly the name servers in the inventory, with the VPS' address as glue
 
-  @id:ns-records-agree @readonly
+  @id:ns-records-agree @readonly @acceptance
   @needs:dns.parent_server @needs:vantages.vps.address
   Scenario: All NS records agree
     Then the NS records at the parent, the primary and the VPS list exactly the name servers in the inventory
@@ -21,7 +21,7 @@ Feature: The parent zone delegates the domain to the VPS
   Scenario: Every name server has an A record
     Then the primary and the VPS have the VPS' address for every name server in the inventory
 
-  @id:name-servers-authoritative @readonly @smoke
+  @id:name-servers-authoritative @readonly @smoke @acceptance
   @needs:dns.parent_server @needs:vantages.vps.address
   Scenario Outline: Name servers are authoritative over <protocol>
     Then every name server in the inventory returns an authoritative SOA over <protocol>
@@ -60,7 +60,7 @@ Feature: The parent zone delegates the domain to the VPS
   Scenario: No DNS record in the zone has a private address
     Then no record of the zone has a private address
 
-  @id:test-website-resolves-from-root @readonly @smoke
+  @id:test-website-resolves-from-root @readonly @smoke @acceptance
   @needs:node.resolvers @needs:services.test-app @needs:vantages.vps.address
   Scenario: A public resolver resolves the test website to the VPS
     Then a public resolver returns the VPS' address for the test website

@@ -6,7 +6,7 @@ Feature: The VPS serves the zone as a secondary
   When this fails, new hostnames are not public and get no certificate; once the zone expires, no hostname resolves.
   Not covered: IXFR, resolver caches.
 
-  @id:axfr-complete @conformance
+  @id:axfr-complete @conformance @acceptance
   @needs:probe @needs:services.powerdns
   Scenario Outline: AXFR reaches <client>
     When <client> requests an AXFR from the DNS VIP
@@ -21,7 +21,7 @@ Feature: The VPS serves the zone as a secondary
       | client                    |
       | a pod on the first worker |
 
-  @id:secondary-within-refresh @conformance @readonly
+  @id:secondary-within-refresh @conformance @readonly @acceptance
   @needs:dns
   Scenario: The VPS has the primary's serial within the refresh interval
     Then within the refresh interval the VPS has the primary's serial

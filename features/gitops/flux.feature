@@ -4,7 +4,7 @@ Feature: Flux applies the platform's Git repository
   When this fails, commits are not applied, or are applied to only a part of the platform.
   Not covered: the manifests themselves (decisions/repository).
 
-  @id:flux-ready
+  @id:flux-ready @acceptance
   Scenario Outline: Every <kind> is Ready
     Then every <kind> of Flux is Ready and not suspended
 
@@ -18,7 +18,7 @@ Feature: Flux applies the platform's Git repository
       | kind          |
       | HelmRelease   |
 
-  @id:custom-resources-ready
+  @id:custom-resources-ready @acceptance
   Scenario: Custom resources that Flux applies are Ready
     Then every custom resource that Flux applies reports in its status conditions that it is ready
 

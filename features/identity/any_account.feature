@@ -6,7 +6,7 @@ Feature: A test account can sign in with any identity provider
   When this fails, a user with the correct password cannot access a website.
   Not covered: passkeys and second factors, which make the result unknown; permissions within a website; signing out.
 
-  @id:test-account-arrives
+  @id:test-account-arrives @acceptance
   Scenario: The test account signs in to the websites that use its identity provider
     Given the test account
     When the account signs in to every website of its identity provider, each in a new browser window

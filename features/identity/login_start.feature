@@ -6,7 +6,7 @@ Feature: A login starts at the public identity provider
   When this fails, the browser gets an error page, or is redirected to a cluster-internal hostname.
   Not covered: the rest of the login.
 
-  @id:login-leads-to-provider
+  @id:login-leads-to-provider @acceptance
   Scenario Outline: A login to <party> redirects to the public identity provider
     RFC 6749, section 4.1.1.
 

@@ -7,7 +7,7 @@ Feature: The identity provider rejects users without permission
   When this fails, users without permission can access an application.
   Not covered: rate limits; sessions that were open before; sessions of Vault and Matrix, which are tokens, not cookies.
 
-  @id:wrong-password-refused
+  @id:wrong-password-refused @acceptance
   Scenario Outline: A wrong password does not sign in to <party>
     Given a user in the allowed group
     When the user signs in to <party> with a wrong password

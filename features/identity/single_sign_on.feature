@@ -7,7 +7,7 @@ Feature: Users sign in to every application with SSO
   When this fails, users cannot sign in, or have the wrong permissions.
   Not covered: open sessions after a group change; the permissions in Harbor's user list; Vault's command line; Element.
 
-  @id:sso-admin
+  @id:sso-admin @acceptance
   @needs:admin-group=<party>
   Scenario Outline: <party> SSO login creates an admin user
     Given a new user in the admin group of <party>
@@ -20,7 +20,7 @@ Feature: Users sign in to every application with SSO
       | party   |
       | <party> |
 
-  @id:sso-user @smoke
+  @id:sso-user @smoke @acceptance
   Scenario Outline: <party> SSO login creates a user without admin permissions
     Given a new user of <party>
     When the user signs in to <party> in a browser
@@ -32,7 +32,7 @@ Feature: Users sign in to every application with SSO
       | party   |
       | <party> |
 
-  @id:sso-demoted
+  @id:sso-demoted @acceptance
   @needs:admin-group=<party>
   Scenario Outline: Leaving the admin group of <party> removes admin permissions at the next login
     Given a new user in the admin group of <party>
@@ -46,7 +46,7 @@ Feature: Users sign in to every application with SSO
       | party   |
       | <party> |
 
-  @id:sso-promoted
+  @id:sso-promoted @acceptance
   @needs:admin-group=<party>
   Scenario Outline: Joining the admin group of <party> grants admin permissions at the next login
     Given a new user of <party>
@@ -60,7 +60,7 @@ Feature: Users sign in to every application with SSO
       | party   |
       | <party> |
 
-  @id:sso-sign-out
+  @id:sso-sign-out @acceptance
   Scenario Outline: Signing out of <party> and the identity provider ends both sessions
     Given a new user of <party>
     And the user has signed in without admin permissions

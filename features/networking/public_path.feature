@@ -29,7 +29,7 @@ Feature: An Ingress makes a website public
     And within the zone's refresh interval the VPS answers NXDOMAIN too
     And both servers keep all other records
 
-  @id:websites-answer-visitor @readonly @smoke
+  @id:websites-answer-visitor @readonly @smoke @acceptance
   @needs:acme @needs:cluster.domain @needs:node.resolvers @needs:vantages.vps.address @needs:vips.ingress
   Scenario: Every website is public
     Given the websites of the cluster

@@ -7,17 +7,17 @@ Feature: Every published host works for a visitor
   When this fails, a website is down, breaks some requests, or is exposed to the wrong people.
   Not covered: wildcard hosts, pages behind a login, gRPC calls, HTTP/2 and HTTP/3.
 
-  @id:hosts-resolve @readonly @smoke
+  @id:hosts-resolve @readonly @smoke @acceptance
   Scenario: The name of every host resolves
     Then the name of every published host resolves
 
-  @id:hosts-answer @readonly @smoke
+  @id:hosts-answer @readonly @smoke @acceptance
   Scenario: The application answers at every address of its host
     A proxy's default page, a redirect loop or a server error does not count as an answer.
 
     Then the application of every published host answers at each of its IP addresses
 
-  @id:hosts-have-certificates @readonly @smoke
+  @id:hosts-have-certificates @readonly @smoke @acceptance
   Scenario: Every host has a valid certificate that does not expire soon
     Then every published host presents a trusted certificate for its name that does not expire soon
 

@@ -3,7 +3,7 @@ Feature: The control plane is complete and rejects anonymous requests
   When this fails, kubectl hangs, or anonymous clients read Secrets.
   Not covered: encryption at rest, certificate rotation, audit logs.
 
-  @id:etcd-members-healthy @readonly @next-node
+  @id:etcd-members-healthy @readonly @next-node @acceptance
   @needs:etcd
   Scenario: etcd is healthy
     Then every control-plane node has a healthy voting etcd member, and all members agree on one leader

@@ -4,7 +4,7 @@ Feature: Nodes have the expected sysctls, clocks and services
   When this fails, zone transfers hang, or certificates are "not yet valid".
   Not covered: kernel version and modules.
 
-  @id:node-sysctls
+  @id:node-sysctls @acceptance
   @needs:conventions @needs:probe
   Scenario: Kubelets allow TCP MTU probing and only the unsafe sysctls in the inventory
     Both sysctls are unsafe. PowerDNS needs the first for zone transfers; the second is an example that must stay forbidden.
@@ -14,12 +14,12 @@ Feature: Nodes have the expected sysctls, clocks and services
     But the second pod fails with SysctlForbidden
     And every kubelet allows exactly the unsafe sysctls in the inventory
 
-  @id:node-clocks
+  @id:node-clocks @acceptance
   @needs:reach=node-proxy
   Scenario: All clocks agree
     Then every node's clock is within 1 second of the operator's workstation
 
-  @id:node-services-run
+  @id:node-services-run @acceptance
   @needs:node.services @needs:probe
   Scenario: The system services of every node are running
     Then containerd, the kubelet and all other services run on every node

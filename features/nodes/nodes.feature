@@ -5,12 +5,12 @@ Feature: The cluster's nodes match the inventory
   When this fails, pods stay Pending, or run on control-plane nodes.
   Not covered: CPU, memory, disks, topology labels.
 
-  @id:nodes-ready @readonly @health @smoke
+  @id:nodes-ready @readonly @health @smoke @acceptance
   @needs:nodes
   Scenario: All nodes in the inventory are Ready
     Then exactly the nodes of the inventory exist and stay Ready
 
-  @id:ready-node-starts-pods
+  @id:ready-node-starts-pods @acceptance
   @needs:nodes @needs:probe
   Scenario: Every Ready node starts pods
     An echo pod is a small test pod. Running a command in it shows that the node starts containers and serves `kubectl exec`.
@@ -18,7 +18,7 @@ Feature: The cluster's nodes match the inventory
     When an echo pod is started on every node of the inventory
     Then the hostname command in every pod prints the pod's name
 
-  @id:nodes-have-addresses @readonly
+  @id:nodes-have-addresses @readonly @acceptance
   @needs:nodes
   Scenario: Every node's InternalIP matches the inventory
     Then every node has the InternalIP in the inventory
@@ -45,7 +45,7 @@ Feature: The cluster's nodes match the inventory
   Scenario: Every node has its own pod CIDR
     Then all pod CIDRs are in the pod network, without overlap
 
-  @id:nodes-without-pressure @readonly @health @smoke
+  @id:nodes-without-pressure @readonly @health @smoke @acceptance
   Scenario: No node reports a problem
     Examples are MemoryPressure, DiskPressure and PIDPressure.
 
@@ -56,7 +56,7 @@ Feature: The cluster's nodes match the inventory
   Scenario: No worker is labelled as excluded from load balancers
     Then no worker has a label that excludes it from load balancing
 
-  @id:nodes-resolve-public-names
+  @id:nodes-resolve-public-names @acceptance
   @needs:acme @needs:nodes @needs:probe
   Scenario: Every node resolves public names
     The ACME server's hostname serves as the public name.

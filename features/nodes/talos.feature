@@ -3,11 +3,11 @@ Feature: Talos is healthy, matches the inventory and rejects anonymous clients
   When this fails, an upgrade or a reboot hangs, or anybody on the network can configure a node.
   Not covered: the machine configuration, upgrades, disk encryption, the roles of client certificates.
 
-  @id:talos-answers @conformance @readonly
+  @id:talos-answers @conformance @readonly @acceptance
   Scenario: The Talos API responds on every node
     Then talosctl can read the version of every node
 
-  @id:talos-health @conformance @readonly
+  @id:talos-health @conformance @readonly @acceptance
   @needs:control-planes=1
   Scenario: The Talos cluster health checks pass
     The checks cover etcd and its members, apid, memory, disks, diagnostics, kubelets, the boot, the Nodes, the control

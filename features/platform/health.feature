@@ -4,11 +4,11 @@ Feature: Objects of every kind are healthy
   Objects that are still starting or rolling out are ignored, as are objects created by running scenarios.
   Not covered: the responses of Ready pods; best practices, such as missing limits and unused objects.
 
-  @id:services-have-endpoints
+  @id:services-have-endpoints @acceptance
   Scenario: Every Service leads to a ready pod
     Then every Service has ready endpoints, on a port that exists
 
-  @id:references-resolve
+  @id:references-resolve @acceptance
   Scenario: Every reference resolves
     For example, the ConfigMap key that a pod reads, or the Service port to which an Ingress points.
 
@@ -24,6 +24,6 @@ Feature: Objects of every kind are healthy
 
     Then no object has been Terminating for too long
 
-  @id:objects-ready
+  @id:objects-ready @acceptance
   Scenario: Every object with conditions is Ready
     Then no object of any kind reports a failure

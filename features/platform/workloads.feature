@@ -3,11 +3,11 @@ Feature: Workloads are available, and nothing blocks a rollout or an eviction
   When this fails, an application is down, or the next update, drain or lost node takes it down.
   Not covered: the responses of Ready pods; node capacity.
 
-  @id:workloads-available @readonly @health @smoke
+  @id:workloads-available @readonly @health @smoke @acceptance
   Scenario: Every workload is available
     Then every Deployment, StatefulSet and DaemonSet has its ready pods, and no pod is stuck
 
-  @id:rollouts-finished @readonly
+  @id:rollouts-finished @readonly @acceptance
   Scenario: No rollout is stuck or paused
     Then every pod runs the current revision of its workload
     And no Deployment is paused
@@ -26,7 +26,7 @@ Feature: Workloads are available, and nothing blocks a rollout or an eviction
   Scenario: Every PodDisruptionBudget allows an eviction when its pods are healthy
     Then every PodDisruptionBudget allows an eviction while all its pods are healthy
 
-  @id:aggregated-apis-available @readonly @health @smoke
+  @id:aggregated-apis-available @readonly @health @smoke @acceptance
   Scenario: Every aggregated API is Available
     Then every APIService with a Service is Available
 

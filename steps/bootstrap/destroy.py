@@ -3,7 +3,8 @@
 Layer 00 is the persistent Terraform layer. It holds the key pair with which the new cluster decrypts SealedSecrets.
 """
 
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Callable, Generator, Iterator, Mapping
+from contextlib import contextmanager
 from dataclasses import dataclass
 
 import pytest
@@ -16,10 +17,12 @@ from clusterspec.journeys.rules.bootstrap import (
     DESTROY_INCOMPLETE,
     SEALED_SECRET_NOT_OPENED,
     TEST_OBJECT_NOT_CREATED,
+    UNIT_NOT_READY,
 )
 from clusterspec.journeys.rules.shared import NONE_EXISTS
 from clusterspec.journeys.shared import sealed
-from clusterspec.journeys.shared.persistent_auth import Layer00, has_layer_00
+from clusterspec.journeys.shared.bootstraps import BOOTSTRAP
+from clusterspec.journeys.shared.persistent_auth import Layer00
 from clusterspec.journeys.shared.record import Recorder
 from clusterspec.journeys.subjects import CLUSTER, blaming_last_poll, first_mismatch_ref, first_name_ref
 from clusterspec.journeys.wiring import Provider, Target, Wait
@@ -31,6 +34,7 @@ from clusterspec.probes.pki.certificates import Pair
 from clusterspec.probes.secret_stores.secrets import SecretDigests
 from clusterspec.probes.vantage import Vantage
 from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory.problem import UserError
 
 scenarios("bootstrap/destroy.feature")
 
@@ -61,14 +65,24 @@ class OldCluster:
 
 @pytest.fixture
 def built_again(provider: Provider) -> Iterator[None]:
-    """Bootstrap the platform for the next scenario, whatever the result of this one.
-
-    The provider of a user's own cluster refuses to run the procedure twice, and explains how to continue.
-    """
+    """Bootstrap the platform for the next scenario, unless a phase of the rebuild has failed."""
     yield
-    if not provider.generation():  # the scenario ended while the cluster was destroyed
+    if not (
+        provider.generation() or provider.failed_phase
+    ):  # the scenario ended while the cluster was destroyed
         with refusals.suspend_and_reset():
             provider.build()
+
+
+@contextmanager
+def _failing_with_the_phase(provider: Provider) -> Generator[None]:
+    """Turn the error of a phase into a failure: a platform that cannot be rebuilt is what this scenario looks for."""
+    try:
+        yield
+    except UserError as problem:
+        phase = Ref("Unit", "", provider.failed_phase) if provider.failed_phase else BOOTSTRAP
+        with blaming(UNIT_NOT_READY, phase, problem.change):
+            raise AssertionError(problem.says) from problem
 
 
 @given("a ConfigMap that the operator created", target_fixture="before")
@@ -100,14 +114,8 @@ def _read_unsealed_secrets(api: Api, inventory: Inventory) -> Mapping[str, Secre
 
 
 def _must_have_sealed_secrets(inventory: Inventory) -> bool:
-    """Return whether the cluster is expected to use Sealed Secrets.
-
-    The lab's inventory lists all services. A user's inventory may omit this service, so
-    the presence of layer 00 decides.
-    """
-    if inventory.cluster.provider == "lab":
-        return "sealed-secrets" in inventory.services
-    return has_layer_00(inventory)
+    """Return whether the inventory says that the cluster uses Sealed Secrets."""
+    return "sealed-secrets" in inventory.services
 
 
 def _build_create_command(target: Target, name: str) -> tuple[str, ...]:
@@ -117,7 +125,8 @@ def _build_create_command(target: Target, name: str) -> tuple[str, ...]:
 
 @when("the platform is destroyed")
 def destroy(provider: Provider, built_again: None) -> None:  # noqa: ARG001 - for its clean-up
-    provider.destroy()
+    with _failing_with_the_phase(provider):
+        provider.destroy()
 
 
 @then("nothing of the platform is left on this machine, except layer 00")
@@ -130,7 +139,7 @@ def nothing_is_left(leftovers: Callable[[], Leftovers], record: Recorder) -> Non
 @when("the platform is bootstrapped from scratch", target_fixture="rebuilt")
 def bootstrap_from_scratch(provider: Provider) -> Api:
     """Return the API of the new cluster, which has other certificates than the old one."""
-    with refusals.suspend_and_reset():
+    with refusals.suspend_and_reset(), _failing_with_the_phase(provider):
         new_target = provider.build()
     return Api(new_target.kubeconfig, new_target.vantages["workstation"])
 

@@ -23,6 +23,7 @@ from clusterspec.journeys.rules.bootstrap import (
     UNIT_NOT_READY,
     UNIT_OUT_OF_ORDER,
 )
+from clusterspec.journeys.rules.names import CERTIFICATE_NOT_ISSUED
 from clusterspec.journeys.rules.shared import (
     LOGIN_NOT_COMPLETED,
     LOGIN_NOT_STARTED,
@@ -37,8 +38,10 @@ from clusterspec.journeys.shared.relying_parties import GetSsoApplication, SignI
 from clusterspec.journeys.subjects import blaming_last_poll, first_name_ref, first_object_ref
 from clusterspec.journeys.wiring import Bootstrap, ListNodeServices, Target, Wait
 from clusterspec.probes import kubernetes
+from clusterspec.probes.cluster.kubeapi import NON_TEST_SELECTOR
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.oidc.relying_party import SignedIn, Start
+from clusterspec.probes.pki import cert_manager
 from clusterspec.probes.workloads import restarts
 from clusterspec.probes.workloads.control_plane import is_control_plane
 from clusterspec.target.inventory import Inventory
@@ -116,6 +119,24 @@ def check_deployed_objects(
             assert not (problems := list_unit_problems(bootstrap)), "\n".join(problems)
     else:
         wait_for_deployed_objects(api, inventory, eventually)
+        _wait_for_certificates(api, inventory, eventually)
+
+
+def _wait_for_certificates(api: Api, inventory: Inventory, eventually: Wait) -> None:
+    """Wait for the Certificates of Ingresses too, which Flux does not know, and the acceptance scenarios need."""
+    if "cert-manager" not in to_plain_inventory(inventory).services:
+        return
+    with blaming_last_poll(CERTIFICATE_NOT_ISSUED, lambda pending: first_object_ref("Certificate", pending)):
+        eventually(
+            lambda: [
+                certificate
+                for certificate in cert_manager.list_certificates(api, selector=NON_TEST_SELECTOR)
+                if not certificate.ready
+            ],
+            lambda pending: not pending,
+            expected="every Certificate is issued",
+            timeouts="certificate_issued",
+        )
 
 
 def wait_for_deployed_objects(api: Api, inventory: Inventory, eventually: Wait) -> None:

@@ -14,8 +14,8 @@ from clusterspec.target.provider import ProviderOptions, provider_for
 from tests.rebuild.conftest import NAME, Collector, Owner
 
 
-def provider(owner: Owner, plan: str | None, *, resume: bool = False) -> RebuildProvider:
-    options = ProviderOptions(listener=Collector(owner.seen), rebuild=Consent(NAME, plan, resume))
+def provider(owner: Owner, plan: str | None) -> RebuildProvider:
+    options = ProviderOptions(listener=Collector(owner.seen), rebuild=Consent(NAME, plan))
     made = provider_for(owner.inventory(), options)
     assert isinstance(made, RebuildProvider)
     return made
@@ -34,7 +34,7 @@ def test_provider_destroys_and_rebuilds_the_cluster_once_the_plan_is_confirmed(o
     assert (chosen.generation(), chosen.residue().nothing, owner.machines()) == ("", True, [])
 
     owner.seen.clear()
-    built = chosen.build()
+    built = chosen.end_rebuild()
     assert built.identity == built.inventory.cluster.identity == owner.identity != before
     assert of_a_worker.generation() == of_a_worker.attach().identity == owner.identity
     assert {"procedure", "terraform_data.flux"} <= {unit.name for unit in chosen.units()}
@@ -59,17 +59,17 @@ def test_a_failed_procedure_is_repeated_only_on_request_and_its_cluster_is_check
     chosen.destroy()
     (owner.outside / "untidy").touch()
     with pytest.raises(UserError, match="did not build"):
-        chosen.build()
+        chosen.end_rebuild()
     (owner.outside / "untidy").unlink()
     (owner.outside / "dead-wait").touch()
-    with pytest.raises(UserError, match=r"(?s)only repeated on request.*state: .*--procedure=repeat"):
-        chosen.build()  # as the clean-up of the scenario does
+    with pytest.raises(UserError, match="is not complete"):
+        chosen.build()
     assert (owner.runs(), chosen.generation()) == (0, "")
 
     owner.seen.clear()
-    asked = provider(owner, rebuild_journal.find_unfinished(NAME).last("consent")["plan"], resume=True)
+    asked = provider(owner, rebuild_journal.find_unfinished(NAME).last("consent")["plan"])
     with pytest.raises(UserError, match="exited with status 124"):
-        asked.build()
+        asked.end_rebuild()
     assert (owner.runs(), asked.generation(), asked.attach().identity) == (1, owner.identity, owner.identity)
     (failed,) = list_unit_problems(bootstrap(owner, asked))
     assert failed.startswith("procedure failed: the procedure exited with status 124")

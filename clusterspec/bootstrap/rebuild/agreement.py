@@ -5,7 +5,7 @@ The agreement is stored next to the rebuild's journal.
 
 import hashlib
 import json
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterator, Mapping, Sequence
 from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
@@ -34,7 +34,7 @@ HEADINGS = {
     "without_backup": "these have NO BACKUP; by agreeing you accept that they are lost:",
     "restore_needs": "a restore needs the following, and the rebuild REMOVES them; keep a copy or a fallback:",
     "procedure": "the procedure:",
-    "obstacles": "based on the repository's files, the rebuild is LIKELY TO FAIL after the destroy:",
+    "obstacles": "based on the repository's files, the build is LIKELY TO FAIL:",
 }
 """Headings of an agreement's sections besides the layers. Agreements from earlier releases lack these sections."""
 _LOSS_BY_DATASTORE = {"etcd": "etcd: every object that is not in Git", "vault": "Vault: every secret in it"}
@@ -56,13 +56,18 @@ class RebuildPlan:
     digest: str
     content: Mapping[str, Any]
 
+    @property
+    def only_builds(self) -> bool:
+        """Whether the cluster was already destroyed when the plan was made."""
+        return self.content.get("only_builds", False)
+
     def deletions(self, layer: Layer) -> frozenset[Deletion]:
         """Return the confirmed deletions of a layer."""
         return frozenset(Deletion(*deletion) for deletion in self.content["layers"][layer.name]["deletes"])
 
     def __str__(self) -> str:
-        lines: list[str] = []
-        for name, layer in self.content["layers"].items():
+        lines = ["the ephemeral layers are empty: nothing is deleted"] if self.only_builds else []
+        for name, layer in () if self.only_builds else self.content["layers"].items():
             count = len(layer["deletes"])
             lines.append(f"{name}: {count} {'resource is' if count == 1 else 'resources are'} deleted")
             lines += [f"  {address}" for address, _ in layer["deletes"]]
@@ -96,24 +101,44 @@ def propose_plan(site: RebuildContext, identity: str, obstacles: ObstacleFinder 
             f"no plan deletes the machines {', '.join(undeleted_machines)}, which the inventory names",
             "correct rebuild.machines, or import the machines into their layer",
         )
-    if not any(layer["deletes"] for layer in layers.values()):
-        raise UserError(
-            "no ephemeral layer has resources",
-            "run the command in rebuild.procedure directly: there is nothing to destroy",
-        )
     site.verify_persistent_layers(persistent_layers)
     content = {
-        "cluster": site.name,
-        "identity": identity,
-        "commit": site.checkout.require_pushed_commit(),
-        "kept": persistent_layers,
+        **_describe_build(site, identity, persistent_layers, obstacles),
         "layers": layers,
         "untested": sentinels.list_untested_kinds(site.rebuild),
-        "procedure": shell.describe_procedure(site.rebuild, site.tool.environment),
-        "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
         **recoverability.assess(site.inventory, secrets=site.secrets),
     }
     return save_agreement(journal, content)
+
+
+def propose_build(site: RebuildContext, obstacles: ObstacleFinder | None = None) -> RebuildPlan:
+    """Save the plan for a cluster whose ephemeral layers are already empty. It runs no Terraform command."""
+    journal = Journal.new(site.name)
+    content = {
+        **_describe_build(site, site.inventory.cluster.identity, site.verify_persistent_layers(), obstacles),
+        "layers": {
+            layer.name: {"state": layer.state().digest, "plan": "", "deletes": [], "uncovered": []}
+            for layer in site.ephemeral_layers
+        },
+        "untested": [],
+        "only_builds": True,
+        # Without a Terraform plan, nothing else would distinguish the hash from that of an earlier build.
+        "journal": journal.folder.name,
+    }
+    return save_agreement(journal, content)
+
+
+def _describe_build(
+    site: RebuildContext, identity: str | None, kept: Mapping[str, object], obstacles: ObstacleFinder | None
+) -> dict[str, Any]:
+    return {
+        "cluster": site.name,
+        "identity": identity,
+        "commit": site.checkout.require_pushed_commit(),
+        "kept": kept,
+        "procedure": shell.describe_procedure(site.rebuild, site.tool.environment),
+        "obstacles": list(obstacles(site.checkout.root)) if obstacles else [],
+    }
 
 
 def renew_plan(site: RebuildContext, journal: Journal) -> RebuildPlan:
@@ -137,14 +162,19 @@ def require_unchanged(site: RebuildContext, agreed: RebuildPlan) -> None:
     ]
     if site.checkout.require_pushed_commit() != agreed.content["commit"]:
         changes.append("the repository has changed")
+    if not site.is_destroyed:
+        changes += _find_new_losses(site, agreed)
+    if changes:
+        raise Refusal(f"{', and '.join(changes)} since the plan was made", f"leave out {PLAN_OPTION}")
+
+
+def _find_new_losses(site: RebuildContext, agreed: RebuildPlan) -> Iterator[str]:
     assessment = recoverability.assess(site.inventory, secrets=site.secrets)
     messages = {"volumes": "the volume {} is new", "without_backup": "{} has lost its backup"}
     for key, message in messages.items():
         if key in agreed.content:
-            changes += [message.format(name) for name in assessment[key] if name not in agreed.content[key]]
-    changes += recoverability.find_regressions(agreed.content, assessment)
-    if changes:
-        raise Refusal(f"{', and '.join(changes)} since the plan was made", f"leave out {PLAN_OPTION}")
+            yield from (message.format(name) for name in assessment[key] if name not in agreed.content[key])
+    yield from recoverability.find_regressions(agreed.content, assessment)
 
 
 def _plan_layers(site: RebuildContext, journal: Journal) -> tuple[dict[str, Any], list[Mapping[str, Any]]]:
@@ -237,7 +267,8 @@ def resolve_current_identity(inventory: ParsedInventory) -> str | None:
 
 def request_confirmation(site: RebuildContext, agreement: RebuildPlan) -> UserError:
     """Build the Refusal that ends a planning run. It shows the plan and how to confirm it."""
+    verb = "built" if agreement.only_builds else "destroyed"
     return Refusal(
-        f"nothing was destroyed yet. This is the plan for {site.name}:\n{agreement}",
+        f"nothing was {verb} yet. This is the plan for {site.name}:\n{agreement}",
         f"to agree, add {OPTION}={site.name} {PLAN_OPTION}={agreement.digest}",
     )

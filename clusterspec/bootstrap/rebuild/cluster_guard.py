@@ -51,12 +51,14 @@ class ClusterGuard:
     """Prevents the commands of one rebuild from running against the wrong cluster.
 
     `environment` and the checkout `root` are those of the user's commands. `journal` is None during planning.
+    `is_destroyed` is true while a build is planned for which no old cluster exists.
     """
 
     inventory: ParsedInventory
     environment: Mapping[str, str]
     root: Path
     journal: Journal | None = None
+    is_destroyed: bool = False
 
     @contextlib.contextmanager
     def protect(self, words: Sequence[str] = (), *, builds: bool = False) -> Generator[Mapping[str, str]]:
@@ -203,7 +205,9 @@ class ClusterGuard:
     def _may_be_rebuilding(self, context: Kubeconfig, error: CannotObserve) -> bool:
         """Guess from a context's server and name whether its unidentified cluster is the one being rebuilt."""
         if self.journal is None:
-            return False
+            # A destroy usually leaves the old cluster's context behind.
+            stale = self._read_inventory_context() if self.is_destroyed and not is_forbidden(error) else None
+            return stale is not None and contexts.get_endpoint(context) == contexts.get_endpoint(stale)
         servers = self._get_recorded("servers")
         if not servers:
             servers = [read_last_server_url(self.inventory.cluster.name) or context.server]

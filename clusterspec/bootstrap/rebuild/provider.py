@@ -34,6 +34,9 @@ class RebuildProvider(ExistingProvider):
         self._options = options
         self._consent = options.rebuild or Consent(None)
         self._built_units: list[BuildItem] = []
+        self.has_settled = False
+        """Whether the last build has left a working cluster, even if one of its phases has failed."""
+        self.warnings: Sequence[str] = ()
 
     @property
     def inventory(self) -> ParsedInventory:
@@ -63,47 +66,55 @@ class RebuildProvider(ExistingProvider):
         )
 
     def check(self) -> None:
-        """Check that a rebuild may begin. Raises UserError, which lists the plans if they are not confirmed."""
-        options = self._options
-        with start.rebuild(self._described, self._consent, options.listener, obstacles=options.obstacles):
+        """Check that a rebuild may begin or continue. Raises UserError, which lists any unconfirmed plan."""
+        consent, options = self._get_starting_consent(), self._options
+        if consent.resume:
+            start.report_lost_procedure(self._described, consent)
+        with start.rebuild(self._described, consent, options.listener, obstacles=options.obstacles):
             pass
 
+    def _get_starting_consent(self) -> Consent:
+        return replace(self._consent, resume=start.is_resumable(self._described, self._consent.plan))
+
     def destroy(self) -> None:
-        """Destroy the ephemeral layers by the plans that the user agreed to."""
-        with start.rebuild(self._described, self._consent, self._options.listener) as rebuild_run:
+        """Destroy the ephemeral layers by the plans that the user agreed to, or finish an interrupted destroy."""
+        with start.rebuild(
+            self._described, self._get_starting_consent(), self._options.listener
+        ) as rebuild_run:
             rebuild_run.build = self._options.build
             rebuild_run.run_phases(rebuild_run.destruction)
 
-    def build(self) -> Target:
-        """Run the user's bootstrap command (`rebuild.procedure`), verify the new cluster, and return it.
-
-        After `destroy`, this continues the same rebuild. If the cluster is running, it is bootstrapped a second time.
-        """
-        pending_rebuild = rebuild_journal.find_unconverged(self._described.cluster.name)
-        open_run = start.rebuild if pending_rebuild else start.repeat_procedure
-        # `destroy` has already started the journal, so continuing is always a resume. But a bootstrap command that
-        # was already attempted is only retried if the caller's original consent asks to resume.
-        with open_run(
+    def end_rebuild(self) -> Target:
+        """After `destroy`, run the user's bootstrap command (`rebuild.procedure`); verify and return the cluster."""
+        with start.rebuild(
             self._described, replace(self._consent, resume=True), self._options.listener
         ) as rebuild_run:
-            if pending_rebuild and pending_rebuild.begun("procedure") and not self._consent.resume:
-                raise rebuild_run.explained(
-                    UserError("the bootstrap procedure has already run and is only repeated on request", "")
-                )
-            # With `thorough`, the remaining phases run after a failure that leaves the cluster running.
-            rebuild_run.build, rebuild_run.thorough = self._options.build, True
-            phase_names = [phase.name for phase in rebuild_run.construction]
-            self._built_units = [
-                BuildItem(name, phase_names[:number]) for number, name in enumerate(phase_names)
-            ]
-            try:
-                # A destroy that failed is not completed here: the user has to see why.
-                rebuild_run.run_phases(
-                    rebuild_run.construction, after=rebuild_run.destruction if pending_rebuild else ()
-                )
-            finally:
-                self._built_units += [BuildItem(address) for address in sorted(rebuild_run.planned)]
+            self._construct(rebuild_run, after=rebuild_run.destruction)
         return self.attach()
+
+    def build(self) -> Target:
+        """Bootstrap the rebuilt cluster a second time. A failed rebuild is only continued by the user."""
+        if interrupted := rebuild_journal.find_unconverged(self._described.cluster.name):
+            raise UserError(
+                f"the rebuild in {interrupted.folder} is not complete", "run the same command again"
+            )
+        with start.repeat_procedure(self._described, self._consent, self._options.listener) as rebuild_run:
+            self._construct(rebuild_run)
+        return self.attach()
+
+    def _construct(self, rebuild_run: run.RebuildRun, after: Sequence[run.Phase] = ()) -> None:
+        # With `thorough`, the remaining phases run after a failure that leaves the cluster running.
+        rebuild_run.build, rebuild_run.thorough = self._options.build, True
+        names = [phase.name for phase in rebuild_run.construction if not rebuild_run.journal.done(phase.name)]
+        self._built_units = [BuildItem(name, names[:number]) for number, name in enumerate(names)]
+        try:
+            rebuild_run.run_phases(rebuild_run.construction, after=after)
+        finally:
+            self._built_units += [BuildItem(address) for address in sorted(rebuild_run.planned)]
+            self.has_settled, self.warnings = (
+                rebuild_run.journal.done("services"),
+                rebuild_run.journal.warnings,
+            )
 
     def units(self) -> Sequence[BuildItem]:
         """Return the phases and resources of this provider's last build."""

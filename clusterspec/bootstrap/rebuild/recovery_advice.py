@@ -25,9 +25,11 @@ class Outdated(UserError):
 
 
 def format_rebuild_command(site: RebuildContext, file: Path | None, plan: str | None, *options: str) -> str:
-    """Return a `clusterspec rebuild` command line for the inventory `file` and the plan hash `plan`, if known."""
+    """Return the command line of a rebuild for the inventory `file` and the plan hash `plan`, if known."""
     target_options = (f"--inventory={file.absolute() if file else 'FILE'}", f"{OPTION}={site.name}")
     plan_options = [f"{PLAN_OPTION}={plan}"] if plan else []
+    if site.by_pytest:
+        return shlex.join(("pytest", "-m", "bootstrap", "--target=terraform", *target_options, *plan_options))
     return shlex.join(("clusterspec", "rebuild", *target_options, *plan_options, *options))
 
 
@@ -63,8 +65,7 @@ def _describe_terraform_stage(site: RebuildContext, journal: Journal) -> str:
         return "nothing was destroyed"
     if journal.begun("procedure"):
         return "the new cluster is running" if journal.done("converge") else "the old cluster is destroyed"
-    is_destroyed = all(layer.state().empty for layer in site.ephemeral_layers)
-    return "the cluster is destroyed" if is_destroyed else "the cluster is partly destroyed"
+    return "the cluster is destroyed" if site.is_destroyed else "the cluster is partly destroyed"
 
 
 def _describe_two_command_stage(journal: Journal) -> str:
@@ -82,7 +83,7 @@ def _suggest_next_step(problem: Exception, site: RebuildContext, journal: Journa
     plan = _get_confirmed_plan(journal)
     if not journal.applied and journal.begun("procedure"):  # a second bootstrap: no rebuild is left to resume
         run_command = shlex.join(("clusterspec", "run", f"--inventory={file or 'FILE'}"))
-        return f"update cluster.identity, and test the cluster:\n    {run_command}"
+        return f"test the cluster:\n    {run_command}"
     options = _list_resume_options(journal)
     if plan is None or isinstance(problem, Outdated | Refused):
         command = format_rebuild_command(site, file, None, *options)

@@ -17,6 +17,7 @@ from pathlib import Path
 from clusterspec.bootstrap.rebuild import (
     arrival,
     gate,
+    handover,
     live,
     procedure,
     recovery_advice,
@@ -33,7 +34,13 @@ from clusterspec.bootstrap.rebuild.streams import Stream
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target.events import Listener, NullListener, Outcome, PhaseEvent, WaitEvent
 from clusterspec.target.inventory.problem import UserError
-from clusterspec.target.rebuild_journal import COMPLETE_ENTRY, UNDONE_ENTRY, Journal, find_unfinished
+from clusterspec.target.rebuild_journal import (
+    COMPLETE_ENTRY,
+    NO_DESTROY_ENTRY,
+    UNDONE_ENTRY,
+    Journal,
+    find_unfinished,
+)
 from clusterspec.target.watched_commands import TimeLimits
 
 LAYER = "rebuild"
@@ -59,7 +66,7 @@ class RebuildRun:
         build: The label that identifies this rebuild in progress events.
         grace: The seconds that an interrupted command gets to save its state.
         asked: The value of the `--procedure` option: "skip", "repeat" or None.
-        file: The inventory file, for the commands that error messages suggest.
+        file: The inventory file, which receives the new identity and appears in suggested commands.
         thorough: If True, a failure that leaves the cluster running is raised only after the remaining phases.
 
     """
@@ -186,6 +193,9 @@ class RebuildRun:
         return TimeLimits(self.site.rebuild.deadline, self.site.rebuild.silence, self.grace)
 
     def _plant_sentinels(self) -> str:
+        if self.agreement.only_builds:
+            self.journal.write(NO_DESTROY_ENTRY)
+            return "none: there is no old cluster"
         planted = sentinels.write_test_data(self.site.rebuild, self.site.guard(self.journal).protect)
         sentinels.keep_canary_records(self.site.inventory)
         self.journal.write("sentinels", planted=planted)
@@ -224,9 +234,12 @@ class RebuildRun:
         except UserError as problem:
             warnings = [f"{problem.says}, so the checkout was used without an update"]
         for warning in warnings:
-            if warning not in self.journal.warnings:
-                self.journal.write("warning", text=warning)
+            self._warn(warning)
         return [*subjects, *warnings]
+
+    def _warn(self, warning: str) -> None:
+        if warning not in self.journal.warnings:
+            self.journal.write("warning", text=warning)
 
     def _run_procedure(self) -> str:
         """Run the procedure unless it has already run: a second apply may damage the nodes from the first."""
@@ -279,8 +292,14 @@ class RebuildRun:
                 "look for machines that are not tracked in a Terraform state",
             )
         self.site.guard(self.journal).check_new_cluster()
+        # A procedure that is repeated on request may replace the cluster of its first attempt.
+        previous = (self.journal.last("built") or self.agreement.content)["identity"]
         self.journal.write("built", identity=identity)
-        return f'set identity = "{identity}" in [cluster]'
+        if warning := handover.pin_new_identity(
+            self.file, {previous, self.agreement.content["identity"]}, identity
+        ):
+            self._warn(warning)
+        return warning or f"the inventory pins the new cluster, {identity}"
 
     def _wait_for_services(self) -> str:
         """Wait for the workloads, because the procedure may exit as soon as Flux is installed."""

@@ -2,7 +2,7 @@
 
 import contextlib
 import shutil
-from collections.abc import Callable, Generator, Iterator
+from collections.abc import Callable, Generator, Iterator, Sequence
 from dataclasses import dataclass, replace
 from datetime import datetime
 from functools import partial
@@ -29,7 +29,10 @@ _ERRORED_STATE_FILE = "errored.tfstate"
 
 @dataclass(frozen=True, slots=True)
 class RebuildContext:
-    """The inventory's `[rebuild]` settings, resolved to local layers, tools and the checkout."""
+    """The inventory's `[rebuild]` settings, resolved to local layers, tools and the checkout.
+
+    `by_pytest` says whether pytest has started the rebuild, which decides the command that error messages suggest.
+    """
 
     inventory: ParsedInventory
     rebuild: Rebuild
@@ -37,6 +40,7 @@ class RebuildContext:
     tool: TerraformCli
     checkout: Checkout
     secrets: SecretDetail = "referenced"
+    by_pytest: bool = False
 
     @classmethod
     def of(cls, inventory: ParsedInventory, secrets: SecretDetail = "referenced") -> RebuildContext:
@@ -74,12 +78,23 @@ class RebuildContext:
         """Whether the user's own destroy command is used instead of Terraform layers."""
         return bool(self.rebuild.destroy)
 
+    @property
+    def is_destroyed(self) -> bool:
+        """Whether the states show that there is no cluster. A cluster that does not respond may still exist."""
+        return states.are_destroyed(self.layers)
+
     def guard(self, record: Journal | None = None) -> ClusterGuard:
         """Return the guard that keeps the user's commands away from other clusters.
 
         `record` is the rebuild's journal, or None while the rebuild is only being planned.
         """
-        return ClusterGuard(self.inventory, self.tool.environment, self.checkout.root, record)
+        return ClusterGuard(
+            self.inventory,
+            self.tool.environment,
+            self.checkout.root,
+            record,
+            record is None and self.is_destroyed,
+        )
 
     @contextlib.contextmanager
     def guard_tool(self, record: Journal | None = None) -> Generator[TerraformCli]:
@@ -143,16 +158,24 @@ def run_preflight(site: RebuildContext, confirmed: str | None) -> str:
     """Return the cluster's identity, or raise UserError with every reason not to destroy it."""
     identity = live.require_confirmed_identity(site.inventory, confirmed)
     site.guard().check()
-    reasons = list(_find_blockers(site))
+    _raise_all([*_find_risks(site), *_find_blockers(site)])
+    return identity
+
+
+def run_build_preflight(site: RebuildContext) -> None:
+    """Raise UserError with every reason not to build a cluster whose ephemeral layers are empty."""
+    site.guard().check()
+    _raise_all([*_find_blockers(site)])
+
+
+def _raise_all(reasons: Sequence[UserError]) -> None:
     if reasons:
         first, *others = reasons
         more = "".join(f"\n{other}" for other in others)
         raise UserError(first.says, f"{first.change}{more}")
-    return identity
 
 
 def _find_blockers(site: RebuildContext) -> Iterator[UserError]:
-    yield from _find_risks(site)
     log = journal.create_journals_dir(site.name) / "check.log"
     run_user_check = partial(_run_check, site, log)
     # Check the checkout last, because the user's check command may run a formatter that changes files.
@@ -167,8 +190,6 @@ def _find_blockers(site: RebuildContext) -> Iterator[UserError]:
             check()
         except UserError as problem:
             yield problem
-    if outdated_restore_test := live.check_restore_test_age(site.rebuild):
-        yield outdated_restore_test
     for directory in (site.rebuild.root, log.parent):
         if shutil.disk_usage(directory).free < _MIN_FREE_BYTES:
             yield UserError(
@@ -183,6 +204,8 @@ def _run_check(site: RebuildContext, log: Path) -> None:
 
 
 def _find_risks(site: RebuildContext) -> Iterator[UserError]:
+    if outdated_restore_test := live.check_restore_test_age(site.rebuild):
+        yield outdated_restore_test
     rebuild_times = [
         datetime.fromisoformat(rebuild_journal.entries[-1]["at"])
         for rebuild_journal in Journal.all(site.name)

@@ -2,12 +2,24 @@
 
 import contextlib
 from collections.abc import Callable, Generator
+from dataclasses import replace
+from functools import partial
 
-from clusterspec.bootstrap.rebuild import agreement, by_commands, live, recovery_advice, site, teardown
+from clusterspec.bootstrap.rebuild import (
+    agreement,
+    by_commands,
+    live,
+    procedure,
+    recovery_advice,
+    site,
+    states,
+    teardown,
+)
 from clusterspec.bootstrap.rebuild.agreement import ObstacleFinder, RebuildPlan
 from clusterspec.bootstrap.rebuild.cluster_guard import REPEAT_ENTRY
-from clusterspec.bootstrap.rebuild.run import RebuildRun
+from clusterspec.bootstrap.rebuild.run import RebuildRun, list_leftovers
 from clusterspec.bootstrap.rebuild.site import RebuildContext
+from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.target import rebuild_journal as journal
 from clusterspec.target.advice import THROWAWAY_ADVICE
 from clusterspec.target.consent import OPTION, PLAN_OPTION, Consent
@@ -59,6 +71,35 @@ def rebuild(
         yield run
 
 
+def is_resumable(inventory: ParsedInventory, plan: str | None) -> bool:
+    """Return whether a rebuild is interrupted. Once its nodes are Ready, only the hash of its `plan` continues it."""
+    interrupted = journal.find_unfinished(inventory.cluster.name)
+    return interrupted is not None and (
+        not interrupted.done("converge") or plan == agreement.load_agreement(interrupted).digest
+    )
+
+
+def has_old_cluster(inventory: ParsedInventory, plan: str | None) -> bool:
+    """Return whether a rebuild would begin with an intact cluster. Only local files are read. Raises UserError."""
+    layers = states.resolve(inventory.rebuild) if inventory.rebuild else ()
+    return not (is_resumable(inventory, plan) or states.are_destroyed(layers))
+
+
+def report_lost_procedure(inventory: ParsedInventory, consent: Consent) -> None:
+    """Raise UserError, once, if the interrupted rebuild's procedure has ended early and the user has not seen how."""
+    rebuild_site = _require_confirmed_name(inventory, consent)
+    with _lock_rebuild(rebuild_site):
+        interrupted = journal.find_unconverged(rebuild_site.name)
+        if interrupted is None or interrupted.working:
+            return
+        attempt = procedure.find_last_attempt(rebuild_site, interrupted)
+        if attempt and not (attempt.reported or attempt.built):
+            procedure.record_attempt(interrupted, attempt)
+            raise recovery_advice.add_recovery_advice(
+                attempt.problem(), rebuild_site, interrupted, consent.inventory
+            )
+
+
 @contextlib.contextmanager
 def repeat_procedure(
     inventory: ParsedInventory, consent: Consent, listener: Listener
@@ -104,7 +145,7 @@ def _require_confirmed_name(inventory: ParsedInventory, consent: Consent) -> Reb
             f"{THROWAWAY_ADVICE}\n  or: to allow it, add {OPTION}={name}",
         )
     refuse_outside_its_lab(inventory)
-    return RebuildContext.of(inventory, consent.secrets)
+    return replace(RebuildContext.of(inventory, consent.secrets), by_pytest=consent.by_pytest)
 
 
 def _start_rebuild(
@@ -115,18 +156,52 @@ def _start_rebuild(
         raise recovery_advice.add_recovery_advice(
             UserError(message, ""), rebuild_site, interrupted, consent.inventory
         )
-    identity = site.run_preflight(rebuild_site, consent.name)
-    server = live.get_server_url(rebuild_site.inventory, identity)
+    if rebuild_site.is_destroyed:
+        server, propose = _require_no_cluster(rebuild_site), partial(agreement.propose_build, rebuild_site)
+        site.run_build_preflight(rebuild_site)
+    else:
+        identity = site.run_preflight(rebuild_site, consent.name)
+        server = live.get_server_url(rebuild_site.inventory, identity)
+        propose = partial(agreement.propose_plan, rebuild_site, identity)
     digest = consent.plan
     if digest is None:
-        proposed = agreement.propose_plan(rebuild_site, identity, obstacles)
+        proposed = propose(obstacles)
         if not confirm(proposed):
             raise agreement.request_confirmation(rebuild_site, proposed)
         digest = proposed.digest
     rebuild_journal, agreed = agreement.find(rebuild_site, digest)
     agreement.require_unchanged(rebuild_site, agreed)
+    if rebuild_journal.applied:
+        raise Refusal(
+            "this plan has already been carried out", f"leave out {PLAN_OPTION} to create a new plan"
+        )
     rebuild_journal.write("consent", plan=digest, server=server)
     return RebuildRun(rebuild_site, rebuild_journal, agreed)
+
+
+def _require_no_cluster(rebuild_site: RebuildContext) -> str:
+    """Return the URL of the destroyed cluster's API server, or "". Raises Refusal if a part of the cluster exists.
+
+    A lost state is as empty as that of a destroyed layer, and the procedure would then build over running machines.
+    """
+    server = journal.read_last_server_url(rebuild_site.name)
+    with contextlib.suppress(CannotObserve):
+        server = live.connect_api(rebuild_site.inventory).server
+    if server and teardown.is_api_listening(rebuild_site, server):
+        leftovers = (f"an API server responds at {server}",)
+    else:
+        try:
+            leftovers = list_leftovers(rebuild_site)
+        except CannotObserve as error:
+            raise UserError(
+                str(error), "make the nodes' network reachable, or set rebuild.residue.machines"
+            ) from error
+    if leftovers:
+        raise Refusal(
+            f"the ephemeral layers of {rebuild_site.name} are empty, but it is not destroyed: {'; '.join(leftovers)}",
+            "if the states were lost, restore them; otherwise correct the kubeconfig, or remove what is left",
+        )
+    return server
 
 
 def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, confirm: ConfirmCallback) -> RebuildRun:
@@ -152,7 +227,10 @@ def _resume_rebuild(rebuild_site: RebuildContext, consent: Consent, confirm: Con
             )
         digest = proposed.digest
     if digest != agreement.load_agreement(interrupted).digest:
-        mismatch = UserError(f"{PLAN_OPTION} does not name the plan of the interrupted rebuild", "")
+        reason = f"{PLAN_OPTION} does not name the plan of the interrupted rebuild"
+        mismatch = UserError(
+            reason if digest else f"continuing the interrupted rebuild needs its {PLAN_OPTION}", ""
+        )
         raise recovery_advice.add_recovery_advice(mismatch, rebuild_site, interrupted, consent.inventory)
     rebuild_journal, agreed = agreement.find(rebuild_site, digest or "")
     if (consent_entry := rebuild_journal.last("consent") or {}).get("plan") != digest:

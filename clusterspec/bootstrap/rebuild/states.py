@@ -232,6 +232,12 @@ def _is_same_file(first: Path, second: Path) -> bool:
     return first.exists() and second.exists() and first.samefile(second)
 
 
+def are_destroyed(layers: Iterable[Layer]) -> bool:
+    """Return whether there are ephemeral layers, and none has resources. Raises UserError as `Layer.state`."""
+    ephemeral = [layer for layer in layers if layer.spec.lifecycle == "ephemeral"]
+    return bool(ephemeral) and all(layer.state().empty for layer in ephemeral)
+
+
 def list_persistent_objects(layers: Iterable[Layer]) -> frozenset[ManagedObject]:
     """Return the objects managed by the persistent layers."""
     return frozenset(

@@ -93,6 +93,10 @@ def find_running_api(site: RebuildContext) -> list[str]:
         if live.connect_api(site.inventory).server == server:
             return []
     # The kubeconfig is gone, but the cluster may still exist. Probe the old URL without credentials.
+    return ["the old cluster's API server still responds"] if is_api_listening(site, server) else []
+
+
+def is_api_listening(site: RebuildContext, server: str) -> bool:
+    """Return whether an API server responds at this URL, whichever certificate it has."""
     response = http.get(vantages.open_all(site.inventory)["workstation"], f"{server}/version", verify=False)
-    is_reachable = isinstance(response, http.Response) and response.status in _API_STATUSES
-    return ["the old cluster's API server still responds"] if is_reachable else []
+    return isinstance(response, http.Response) and response.status in _API_STATUSES

@@ -18,6 +18,7 @@ RULES = (
     "secrets-are-decrypted",
     "charts-render",
     _HEALTH_CHECKS,
+    "targets-exist",
     "stores-resolve",
     "issuers-exist",
     "storage-classes-exist",

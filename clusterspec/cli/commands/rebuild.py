@@ -14,7 +14,7 @@ lazy from pathlib import Path
 from clusterspec.cli import parsing
 from clusterspec.cli.commands import check
 from clusterspec.cli.output import CommandResult, Failure, Status
-lazy from clusterspec.bootstrap.rebuild import draft, procedure, recovery_advice, start
+lazy from clusterspec.bootstrap.rebuild import draft, handover, procedure, recovery_advice, start
 lazy from clusterspec.bootstrap.rebuild.agreement import RebuildPlan
 lazy from clusterspec.bootstrap.rebuild.run import RebuildRun
 lazy from clusterspec.bootstrap.repository import obstacles
@@ -109,9 +109,13 @@ def rebuild(args: argparse.Namespace) -> CommandResult:
         raise Failure("--procedure needs --resume and cannot be combined with --destroy-only")
     if ephemeral and not root:
         raise Failure("--ephemeral needs --draft")
-    inventory = load(args.inventory, destroyed=args.resume)  # the kubeconfig may be gone by now
+    # The kubeconfig of a destroyed cluster may be gone, and a draft reads no file that the inventory names.
+    inventory = load(args.inventory, destroyed=True)
     if root:
         return _draft_config(root, ephemeral or (), inventory)
+    inventory = (
+        inventory if args.resume or not start.has_old_cluster(inventory, None) else load(args.inventory)
+    )
     secrets = getattr(args, "secrets", None) or "referenced"
     consent = Consent(
         args.confirm_target, args.confirm_plan, args.resume, procedure_action, args.inventory, secrets
@@ -167,7 +171,7 @@ def _report_rebuilt(run: RebuildRun) -> CommandResult:
     failed = f", but {attempt.end} ({attempt.log})" if attempt and attempt.code != 0 else ""
     test_command = shlex.join(["clusterspec", "run", f"--inventory={run.file}"])
     return CommandResult(
-        f'{name} was rebuilt{failed}. Now update cluster.identity to "{identity}", and test it:\n    {test_command}',
+        f"{name} was rebuilt{failed}. Test it:\n    {test_command}\n{handover.CRON_JOB_NOTE}",
         {"cluster": name, "destroyed": True, "rebuilt": True, "identity": identity},
         Status.RED if failed else Status.OK,
     )

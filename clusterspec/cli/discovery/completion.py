@@ -12,8 +12,8 @@ from dataclasses import dataclass
 from pathlib import Path
 from typing import Any
 
-from clusterspec.cli.discovery.toml_edits import KeyPath, add_key, add_table, parse_statements, value_at
 from clusterspec.core.state import atomic
+from clusterspec.core.toml_edits import KeyPath, add_key, add_table, parse_statements, value_at
 from clusterspec.target.inventory import InventoryErrors, ParsedInventory
 from clusterspec.target.inventory.load import validate_document
 from clusterspec.target.inventory.nightly import UNNAMED

@@ -3,12 +3,12 @@
 Missing values become comments that say where to find them.
 """
 
-import json
 from collections.abc import Iterator, Mapping
 from typing import Any, cast, get_args
 
 from clusterspec.cli.discovery.fact import Fact
 from clusterspec.core.text import join_with_and
+from clusterspec.core.toml_edits import format_inline_toml
 from clusterspec.target.inventory import ParsedInventory
 from clusterspec.target.inventory.grammar import (
     REQUIRED,
@@ -162,13 +162,3 @@ def _render_key(name: str, fact: Fact) -> list[str]:
 def sanitize_comment(text: str) -> str:
     """Replace unprintable characters, so that text from the cluster cannot escape a TOML comment."""
     return "".join(character if character.isprintable() else " " for character in text)
-
-
-def format_inline_toml(value: object) -> str:
-    """Return a value as TOML in one line."""
-    if isinstance(value, dict):
-        items = cast("dict[str, object]", value).items()
-        return f"{{ {', '.join(f'{key} = {format_inline_toml(element)}' for key, element in items)} }}"
-    if isinstance(value, list):
-        return f"[{', '.join(map(format_inline_toml, cast('list[object]', value)))}]"
-    return json.dumps(value, ensure_ascii=False).replace("\x7f", "\\u007f")  # TOML allows no DEL

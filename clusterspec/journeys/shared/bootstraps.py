@@ -20,7 +20,7 @@ def bootstrapped_from_scratch(target: Target, bootstrap_runs: Sequence[Bootstrap
         raise CannotObserve(
             "a bootstrap from scratch",
             "this run",
-            f"{target.name} already existed before this run; destroy it first",
+            f"{target.name} existed before this run, which has not rebuilt it",
         )
     return fresh_runs[-1]
 

@@ -25,10 +25,10 @@ _MISSING_CREDENTIALS_ADVICE = (
 )
 
 
-def has_layer_00(inventory: Inventory) -> bool:
-    """Return whether the cluster is required to have a layer 00 and SealedSecrets.
+def _has_layer_00(inventory: Inventory) -> bool:
+    """Return whether the cluster is required to have a layer 00.
 
-    Both are optional only if the user rebuilds the cluster with custom commands (`rebuild.destroy` is set) and
+    It is optional only if the user rebuilds the cluster with custom commands (`rebuild.destroy` is set) and
     platform-specific checks (`inventory.conventions`) are off.
     """
     rebuild = to_plain_inventory(inventory).rebuild
@@ -85,7 +85,7 @@ def layer_00_is_unchanged(
     record: Recorder,
 ) -> None:
     with blaming(NONE_EXISTS, LAYER_00, _MISSING_CREDENTIALS_ADVICE):
-        assert layer_00_before.pair or layer_00_before.states or not has_layer_00(inventory), (
+        assert layer_00_before.pair or layer_00_before.states or not _has_layer_00(inventory), (
             f"layer 00 has {layer_00_before}"
         )
     with blaming(PERSISTENT_LAYER_CHANGED, LAYER_00):

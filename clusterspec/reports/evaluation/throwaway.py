@@ -43,9 +43,7 @@ def attribute_skipped_scenarios(run: Run) -> list[Scenario]:
     root = next((scenario.root for scenario in run.scenarios if scenario.diagnosis), "")
     return [
         replace(scenario, root=root)
-        if run.provider == PROVIDER
-        and scenario.verdict is Verdict.NOT_RUN
-        and BLOCKED in scenario.reason.lower()
+        if scenario.verdict is Verdict.NOT_RUN and BLOCKED in scenario.reason.lower()
         else scenario
         for scenario in run.scenarios
     ]

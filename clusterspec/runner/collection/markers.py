@@ -7,7 +7,8 @@ configuration.
 import pytest
 
 MARKERS = (
-    "bootstrap: builds or destroys the platform; runs first",
+    "acceptance: a conformance scenario that `-m bootstrap` also runs on the cluster that it has built",
+    "bootstrap: builds or destroys the platform, or checks its build; runs first",
     "browser: drives a browser",
     "canary: creates data once, and requires that data in every later run",
     "conformance: only observes, or changes only objects that it created; runs in parallel",

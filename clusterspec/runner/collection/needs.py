@@ -75,12 +75,20 @@ def pytest_runtest_setup(item: pytest.Item) -> None:
         raise Declared(reason)
     if reason := _explain_unnamed_cluster(item):
         raise Unsupported(reason)
+    if reason := explain_required_browser(item):
+        raise NotRun(reason)
     if reason := _explain_missing_browser(item):
-        if check_mode.is_check(item.config) or _OPTIONAL_BROWSER in scenarios.get_tags(item):
-            raise Declared(reason)
-        raise NotRun(
-            f'{reason}. Install it, or add `programs = ["chromium"]` to `[out_of_reach]` to do without a browser.'
-        )
+        raise Declared(reason)
+
+
+def explain_required_browser(item: pytest.Item) -> str:
+    """Return what to do if this machine lacks a browser that is not optional for the scenario, or ""."""
+    reason = _explain_missing_browser(item)
+    if not reason or check_mode.is_check(item.config) or _OPTIONAL_BROWSER in scenarios.get_tags(item):
+        return ""
+    return (
+        f'{reason}. Install it, or add `programs = ["chromium"]` to `[out_of_reach]` to do without a browser.'
+    )
 
 
 def _explain_missing_browser(item: pytest.Item) -> str:
@@ -131,7 +139,9 @@ def list_needs(item: pytest.Item) -> tuple[str, ...]:
 
 def list_required_capabilities(item: pytest.Item) -> list[str]:
     """The capabilities that a scenario requires of the target."""
-    return sorted({str(mark.args[0]) for mark in item.iter_markers("requires")})
+    return sorted(
+        tag.removeprefix("requires:") for tag in scenarios.get_tags(item) if tag.startswith("requires:")
+    )
 
 
 def _describe_needs(item: pytest.Item, definitions: StepDefinitions) -> dict[str, Any]:

@@ -90,7 +90,9 @@ def get_tags(item: pytest.Item) -> frozenset[str]:
     }
     stash_keys = {PLANNED: PLANNED_HERE, BUILT_TAG: BUILT_HERE}
     inventory_tags = {tag for tag, key in stash_keys.items() if item.stash.get(key, False)}
-    return frozenset(scenario.tags | scenario.feature.tags | rule_tags | table_tags | inventory_tags)
+    tags = frozenset(scenario.tags | scenario.feature.tags | rule_tags | table_tags | inventory_tags)
+    # Otherwise a user's check of the bootstrap would pass on a cluster that was never rebuilt.
+    return tags | {"requires:rebuild"} if "bootstrap" in tags else tags
 
 
 def get_phase(item: pytest.Item) -> str:

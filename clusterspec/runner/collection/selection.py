@@ -18,8 +18,16 @@ from clusterspec.core import paths, suites
 from clusterspec.core.former_scenarios import successors
 from clusterspec.journeys.features.loading import prepare_feature
 from clusterspec.reports.evaluation.run_evaluation import PLANNED
-from clusterspec.runner import options
-from clusterspec.runner.collection import lab_subset, layout, pins, refresh, roadmap, scenarios
+from clusterspec.runner import options, rebuilding
+from clusterspec.runner.collection import (
+    bootstrap_profile,
+    lab_subset,
+    layout,
+    pins,
+    refresh,
+    roadmap,
+    scenarios,
+)
 from clusterspec.runner.collection.broken_features import allow_run, drop_broken_scenarios
 from clusterspec.runner.collection.definitions import StepDefinitions, find_requiring_step
 from clusterspec.runner.evidence import log
@@ -334,5 +342,10 @@ def _report_collection_error(session: pytest.Session, problem: LintProblem) -> N
 def _describe_selected(item: pytest.Item) -> SelectedScenario:
     waits_for_refresh = item.stash[refresh.WAITS_FOR_REFRESH]
     return SelectedScenario(
-        log.make_initial_record(item), scenarios.get_phase(item), item.stash[USES_TARGET], waits_for_refresh
+        log.make_initial_record(item),
+        scenarios.get_phase(item),
+        item.stash[USES_TARGET],
+        waits_for_refresh,
+        bootstrap_profile.needs_new_cluster(item),
+        *rebuilding.list_prerequisites(item),
     )

@@ -36,7 +36,7 @@ from clusterspec.reports.record.model import (
 from clusterspec.reports.record.recorder import Recorder
 from clusterspec.reports.text import console
 from clusterspec.runner import check_mode, expectations, handover, options
-from clusterspec.runner.collection import lab_subset, layout, pins, roadmap
+from clusterspec.runner.collection import bootstrap_profile, lab_subset, layout, pins, roadmap
 from clusterspec.runner.display import announcing
 from clusterspec.runner.display.printed import PRINTED_FAILURES
 from clusterspec.runner.display.progress import log_detail
@@ -106,7 +106,7 @@ class Recording:
         """Start the record and the live page, so that a killed run leaves a record too.
 
         A run of only repository checks is recorded under the repository's name, without the cluster's settings.
-        Deferred restore tests count neither as left out nor as pinned.
+        Deferred restore tests, and scenarios that cannot apply to the target, count neither as left out nor as pinned.
         """
         config, settings = self._config, options.get_settings(self._config)
         inventory = options.get_inventory(config)
@@ -114,11 +114,19 @@ class Recording:
         is_repository_run = checkout is not None and _is_repository_only(selected)
         self._selected = {entry.scenario.node: entry.scenario for entry in selected}
         self._is_snapshot_deferred = _may_defer_snapshot(config, selected)
-        deferred = drills.list_deferred(config)
         tags_by_id = _load_scenario_tags(config) if selected else {}
         unpinned, obsolete_pins = pins.find_outdated(config, tags_by_id)
-        postponed = (*deferred, *(pins.find_postponed(config) if unpinned else ()))
         selected_ids = {entry.scenario.id for entry in selected}
+        left_out = {name: tags for name, tags in tags_by_id.items() if name not in selected_ids}
+        foreign = {
+            name for name, tags in left_out.items() if bootstrap_profile.is_for_another_target(config, tags)
+        }
+        needless = (
+            name for name, tags in left_out.items() if bootstrap_profile.has_nothing_to_destroy(config, tags)
+        )
+        deferred = drills.list_deferred(config)
+        excused = {*deferred, *foreign, *needless}
+        postponed = (*excused, *(pins.find_postponed(config) if unpinned else ()))
         omitted_count = len(tags_by_id.keys() - {*postponed, *selected_ids})
         has_cluster, is_check = inventory.cluster.provider != "none", check_mode.is_check(config)
         self._settings = {} if is_repository_run else flatten_inventory(inventory)
@@ -143,10 +151,10 @@ class Recording:
             suites=_list_suite_names(config) if selected else (),
             unselected={
                 name: next(iter(profiles_for_tags(tags)), "")
-                for name, tags in tags_by_id.items()
-                if name not in selected_ids
+                for name, tags in left_out.items()
+                if name not in foreign
             },
-            pins={name: pin for name, pin in expected_results.items() if name not in deferred},
+            pins={name: pin for name, pin in expected_results.items() if name not in excused},
             unpinned=unpinned,
             vanished=obsolete_pins,
             versions=repository_version | _get_suite_versions(config),

@@ -32,6 +32,7 @@ _mount("steps")
 
 HOOK_MODULES = (
     "clusterspec.runner.collection.asterisk_steps",
+    "clusterspec.runner.collection.bootstrap_profile",
     "clusterspec.runner.collection.broken_features",
     "clusterspec.runner.collection.default_profile",
     "clusterspec.runner.loading.on_demand",
@@ -71,6 +72,7 @@ HOOK_MODULES = (
     "clusterspec.runner.fixtures.repository",
     "clusterspec.runner.fixtures.scratch",
     "clusterspec.runner.target",
+    "clusterspec.runner.rebuilding",
     "clusterspec.runner.collection.change_selection",
     "clusterspec.runner.display.tracebacks",
     "clusterspec.runner.scheduling.ordering",

@@ -40,13 +40,17 @@ class SelectedScenario:
     """A scenario that is going to run.
 
     `uses_target` is true if it needs the cluster, and `refresh` if it waits for the secondary DNS server to refresh
-    its zone.
+    its zone. `needs_new_cluster` is true if this run must build the cluster first. Before a user's cluster is rebuilt,
+    `credentials` names those that the scenario will read, and `lacks` says what this machine lacks for it.
     """
 
     scenario: Scenario
     phase: str
     uses_target: bool
     refresh: bool = False
+    needs_new_cluster: bool = False
+    credentials: Sequence[str] = ()
+    lacks: str = ""
 
 
 @dataclass(frozen=True, slots=True)

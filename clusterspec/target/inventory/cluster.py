@@ -67,7 +67,7 @@ class Cluster(Table):
     """the default gateway of the node network; required in the lab"""
     identity: kinds.Uuid | None = None
     """UID of the namespace `kube-system`; it pins the file to one cluster. Without it disruptive scenarios are
-    refused. Not allowed in the lab, which gets a new UID with each build"""
+    refused. A confirmed rebuild updates it. Not allowed in the lab, which gets a new UID with each build"""
     kubeconfig: kinds.Text | None = None
     """the name under `[credentials]` of the kubeconfig; default: the one that kubectl uses. Without it, `context` or
     `identity`, only read-only scenarios run. The lab generates its own"""

@@ -54,7 +54,7 @@ def run(words: Sequence[str], access: Kubeconfig, identity: str | None = None) -
         observed = f"leads to the cluster {actual}" if isinstance(actual, str) else f"failed: {actual}"
         raise UserError(
             f"the command is for the cluster {identity}, but the context {access.context} {observed}",
-            "use the right kubeconfig and context; after a rebuild, update cluster.identity",
+            "use the right kubeconfig and context; after a manual rebuild, update cluster.identity",
         )
     overrides = [
         context for context in _check_overrides(command, access, identities) if context.files == access.files

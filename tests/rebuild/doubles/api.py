@@ -64,6 +64,7 @@ def _answers(outside: Path) -> dict[str, Any]:
         "/api/v1/namespaces/kube-system": {"metadata": {"uid": identity, "creationTimestamp": now}},
         "/api/v1/nodes": {"items": [{"metadata": {"name": name}, "status": ready} for name in NODES]},
         "/api/v1/persistentvolumeclaims": {"items": claims},
+        "/api/v1/namespaces/default/configmaps": {"items": [{"metadata": {"name": "kube-root-ca.crt"}}]},
         "/api/v1/pods": {"items": []},
         "/api/v1/events": {"items": []},
         "/apis/apps/v1/deployments": {"items": [_deployment(outside)]},

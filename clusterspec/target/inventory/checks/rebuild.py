@@ -13,7 +13,7 @@ def _check_rebuild(cluster: Cluster, rebuild: Rebuild | None) -> Iterator[Mistak
         return
     if cluster.provider == "lab":
         yield Mistake("rebuild", "a table", "nothing: the lab is built by the suite")
-    elif cluster.identity is None:
+    elif cluster.identity is None and rebuild.destroy is not None:  # empty layers need none, and get one
         yield Mistake("cluster.identity", "nothing", "the UID of the one cluster that [rebuild] destroys")
     elif cluster.kubeconfig is None and cluster.context is None:
         yield Mistake("cluster.context", "nothing", "a context: [rebuild] never uses the default kubeconfig")

@@ -3,13 +3,13 @@
 tomlkit would move the separated entries of a list of tables together, away from their comments.
 """
 
+import json
 import re
 import tomllib
 from collections.abc import Iterator, Sequence
 from dataclasses import dataclass
 from typing import Any, cast
 
-from clusterspec.cli.discovery.document import format_inline_toml
 from clusterspec.core.jsonobjects import mapping_or_empty
 
 KeyPath = tuple[str, ...]
@@ -97,3 +97,13 @@ def _extend_inline_table(text: str, statements: Sequence[Statement], path: KeyPa
             comma = "" if after.lstrip().startswith("}") else ","
             return f"{before} {'.'.join(path[depth:])} = {format_inline_toml(value)}{comma}{after}"
     return ""
+
+
+def format_inline_toml(value: object) -> str:
+    """Return a value as TOML in one line."""
+    if isinstance(value, dict):
+        items = cast("dict[str, object]", value).items()
+        return f"{{ {', '.join(f'{key} = {format_inline_toml(element)}' for key, element in items)} }}"
+    if isinstance(value, list):
+        return f"[{', '.join(map(format_inline_toml, cast('list[object]', value)))}]"
+    return json.dumps(value, ensure_ascii=False).replace("\x7f", "\\u007f")  # TOML allows no DEL
