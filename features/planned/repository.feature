@@ -1,7 +1,7 @@
 @planned
 Feature: The repository automates ownership checks, tailnet keys and linting
   When this fails, two Kustomizations overwrite each other, every Terraform plan creates a key, or providers are not declared.
-  Not covered: an object whose second owner is Terraform or Helm; whether a developer has installed the hooks.
+  Not covered: an object whose second owner is Terraform or a chart outside the repository; whether a developer has installed the hooks.
 
   @id:planned-ownership-hook @disruptive @touches:checkout
   @needs:program=git @needs:repository.install_hooks
@@ -10,6 +10,15 @@ Feature: The repository automates ownership checks, tailnet keys and linting
 
     Given a copy of the repository with its hooks
     And the hooks accept a commit of two Kustomizations, each with a ConfigMap of its own
+    When a commit gives both ConfigMaps the same name
+    Then the hooks refuse it
+
+  @id:planned-helm-ownership-hook @disruptive @touches:checkout
+  @needs:program=git @needs:repository.install_hooks
+  Scenario: The hook refuses a commit that makes Helm and Flux apply one object
+    Given a copy of the repository with its hooks
+    And the hooks accept a commit of two Kustomizations, each with a ConfigMap of its own
+    And the hooks accept a commit that moves one of the ConfigMaps into a Helm chart
     When a commit gives both ConfigMaps the same name
     Then the hooks refuse it
 

@@ -10,6 +10,12 @@ Feature: The cluster decrypts SealedSecrets with the layer 00 key pair and no ot
   Scenario: The cluster has the layer 00 key pair
     Then the sealed-secrets controller holds the certificate and private key of layer 00
 
+  @id:libsecret-has-sealing-key
+  @needs:credentials.sealing_certificate @needs:libsecret @needs:services.sealed-secrets
+  Scenario: libsecret stores the cluster's sealing key
+    Given `secret-tool` reads the private key of layer 00 from the keyring
+    Then the sealed-secrets controller holds the certificate and private key of layer 00
+
   @id:controller-serves-layer-00-certificate
   @needs:credentials.sealing_certificate @needs:credentials.sealing_key @needs:services.sealed-secrets
   Scenario: The sealed-secrets controller serves the layer 00 certificate

@@ -61,7 +61,16 @@ def copy_with_hooks(operator: CheckoutTools, written: Repository, empty_folder: 
 
 @given("the hooks accept a commit of two Kustomizations, each with a ConfigMap of its own")
 def harmless_commit(copy: ScratchCheckout, record: Recorder) -> None:
-    if not (commit := record("the harmless commit", copy.add_two(), REPOSITORY_VANTAGE)).accepted:
+    _require_accepted(record("the harmless commit", copy.add_two(), REPOSITORY_VANTAGE))
+
+
+@given("the hooks accept a commit that moves one of the ConfigMaps into a Helm chart")
+def harmless_chart(copy: ScratchCheckout, record: Recorder) -> None:
+    _require_accepted(record("the commit of the chart", copy.move_into_chart(), REPOSITORY_VANTAGE))
+
+
+def _require_accepted(commit: Commit) -> None:
+    if not commit.accepted:
         raise CannotObserve(
             "which commits the Git hooks reject", REPOSITORY_VANTAGE, f"even a harmless commit is {commit}"
         )
@@ -76,7 +85,7 @@ def commit_with_two_owners(copy: ScratchCheckout, record: Recorder) -> Commit:
 def commit_is_refused(commit: Commit) -> None:
     with blaming(TWO_OWNERS_ACCEPTED, REPOSITORY):
         assert not commit.accepted, (
-            f"the Git hooks accepted a commit in which two Kustomizations apply the ConfigMap {hooks.FIRST}"
+            f"the Git hooks accepted a commit that gives the ConfigMap {hooks.FIRST} two owners"
         )
 
 

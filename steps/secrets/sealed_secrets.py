@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 
 import pytest
-from pytest_bdd import parsers, scenarios, then, when
+from pytest_bdd import given, parsers, scenarios, then, when
 
 from clusterspec.core.findings.blame import blaming
 from clusterspec.core.findings.ref import Ref
@@ -60,6 +60,11 @@ def layer_00(credential: CredentialFile) -> bytes:
 def controller_namespace(inventory: Inventory) -> str:
     """The namespace of the sealed-secrets controller and its keys."""
     return inventory.services["sealed-secrets"].namespace
+
+
+@given("`secret-tool` reads the private key of layer 00 from the keyring")
+def keyring_has_the_key(sealing_pair_before: Pair, record: Recorder) -> None:
+    record("the key pair from the keyring", sealing_pair_before)
 
 
 @then("the sealed-secrets controller holds the certificate and private key of layer 00")

@@ -2,7 +2,10 @@
 
 from collections.abc import Collection, Mapping
 
+from clusterspec.core import paths
 from clusterspec.lab.units import kustomization
+from clusterspec.lab.variants.tailnet import clients
+from clusterspec.target.inventory import load
 
 PLATFORM = {
     "authentik": "vault external-secrets-config sso-secrets cert-manager ingress-nginx",
@@ -135,3 +138,7 @@ def _present(name: str, known: Collection[str]) -> set[str]:
 def _all(name: str, graph: Mapping[str, set[str]]) -> set[str]:
     """The dependencies, and theirs."""
     return graph[name] | {each for one in graph[name] for each in _all(one, graph)}
+
+
+def test_the_repository_advertises_the_route_of_the_inventory() -> None:
+    assert clients.read_advertised_routes() == [str(load(paths.LAB_INVENTORY).routes.advertised)]

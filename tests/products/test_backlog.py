@@ -24,6 +24,7 @@ PROMISED = {
     if not any(matches_selector(word, name) and "bootstrap" in one.tags for name, one in SCENARIOS.items())
 }
 """All that the planned lines need but a rebuild, so that the run's report counts them."""
+AFTER_A_DESTROY = ("planned-no-orphaned-volume", "libsecret-has-sealing-key")
 TOGETHER = (
     (
         *("syncthing_volume_removed", "activitywatch_login_removed", "bazel_cache_opened"),
@@ -34,7 +35,7 @@ TOGETHER = (
     (
         *("application_logins_removed", "bazel_cache_limited", "drive_deletions_followed"),
         *("media_volumes_removed", "website_stays_on_vps", "secret_not_from_vault"),
-        *("hook_ignores_violations", "keys_replaced_always", "lint_rules_disabled"),
+        *("hook_ignores_violations", "keys_replaced_always", "lint_rules_disabled", "keyring_has_other_key"),
     ),
     ("tunnel_names_leaked", "database_keeps_password", "one_cache_distrusted", "headscale_on_its_own_port"),
     ("tunnel_bypassed", "application_keeps_password", "upstream_registries_down", "secret_created_manually"),
@@ -49,7 +50,9 @@ def _built():
 
 
 def test_all_implemented_backlog_scenarios_pass():
-    outcome = LAB.specification("healthy", "-n3", only=("planned", *sorted(PROMISED)))
+    outcome = LAB.specification(
+        "healthy", "-n3", only=("planned", "libsecret-has-sealing-key", *sorted(PROMISED))
+    )
     assert red(outcome) == {}
     assert {name for name, verdict in outcome.verdicts.items() if verdict == "pass"} >= BUILT
     passing = {name for name, one in outcome.scenarios.items() if one.get("planned_passes")}
@@ -58,6 +61,7 @@ def test_all_implemented_backlog_scenarios_pass():
     assert [line["state"] for line in lines if line["tested_against"] == "a canned response"] == [
         "not covered"
     ] * 10
+    assert outcome.verdicts["libsecret-has-sealing-key"] == "pass"
     assert outcome.results["roadmap"]["tested_against"]["an unidentified product"] == 0
 
 
@@ -67,3 +71,15 @@ def test_each_fault_fails_its_scenarios_and_is_reported_with_its_object(faults):
     outcome = LAB.specification(faults[0].slug, "-n4", only=scenarios, faults=faults)
     assert outcome.verdicts == dict.fromkeys(scenarios, "fail")
     assert unnamed(outcome, *faults) == []
+
+
+def test_a_destroy_leaves_no_volume_and_the_keyring_outlives_it():
+    """The destroy removes the volumes of the first cluster, so each one afterwards belongs to the second."""
+    inventory = composition.compose_inventory(["backlog"])
+    rebuilt = LAB.specification(
+        "rebuilt", only=("destroy-leaves-no-trace", *AFTER_A_DESTROY), inventory=inventory
+    )
+    assert rebuilt.verdicts == dict.fromkeys(("destroy-leaves-no-trace", *AFTER_A_DESTROY), "pass")
+    states = {line["text"]: line["state"] for line in rebuilt.results["roadmap"]["lines"]}
+    assert states["A destroy leaves no volume on the hypervisor"] == "holds"
+    assert states["libsecret stores the sealing key"] == "holds"

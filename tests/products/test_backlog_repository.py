@@ -24,6 +24,7 @@ from tests import warm
 from tests.apiserver.server import started
 
 HOOK, KEYS, LINT = "planned-ownership-hook", "planned-tailnet-keys-on-demand", "planned-tflint-rules"
+HELM = "planned-helm-ownership-hook"
 ROOT = "terraform/tailnet-keys"
 CONSENT = "--confirm-target=home"
 HEADSCALE = '#!/bin/sh\n[ "$2" = list ] || echo a-key >>"$0.keys"\ncat "$0.keys"\n'
@@ -112,14 +113,15 @@ def owner(tmp_path, server):
 
 def test_hook_key_and_lint_scenarios_pass_and_leave_the_checkout_unchanged(owner):
     before = sorted(owner.checkout.rglob("*"))
-    assert owner.run(CONSENT, HOOK, KEYS, LINT) == dict.fromkeys((HOOK, KEYS, LINT), ("pass", ""))
+    assert owner.run(CONSENT, HOOK, HELM, KEYS, LINT) == dict.fromkeys((HOOK, HELM, KEYS, LINT), ("pass", ""))
     assert sorted(owner.checkout.rglob("*")) == before
 
 
 def test_hook_key_and_lint_scenarios_each_fail_under_their_fault(owner):
     for fault in (faults.HOOK_IGNORES_VIOLATIONS, faults.KEYS_REPLACED_ALWAYS, faults.LINT_RULES_DISABLED):
         owner.inject(fault)
-    assert owner.run(CONSENT, HOOK, KEYS, LINT) == {
+    assert owner.run(CONSENT, HOOK, HELM, KEYS, LINT) == {
+        HELM: ("fail", [("Repository", "TwoOwnersAccepted")]),
         HOOK: ("fail", [("Repository", "TwoOwnersAccepted")]),
         KEYS: ("fail", [('Block terraform_data.key["worker0"]', "KeyMadeAgain")]),
         LINT: ("fail", [("File .tflint.hcl", "LintRuleOff")]),

@@ -1,7 +1,8 @@
 """Test a repository's Git hooks by committing in a scratch copy that has no remote and no history.
 
 The first test commit adds two valid Flux Kustomizations, which the hooks should accept. The second makes both
-define the same ConfigMap, which the hooks should reject.
+define the same ConfigMap, which the hooks should reject. The second Kustomization can also install its ConfigMap
+through a Helm chart.
 """
 
 from __future__ import annotations
@@ -23,6 +24,7 @@ if TYPE_CHECKING:  # A dataclass would resolve a lazy import at once.
     from clusterspec.bootstrap.repository.reading.flux import FluxKustomization
 
 FIRST, SECOND = "clusterspec-first", "clusterspec-second"
+_CHART = "clusterspec-chart"
 _GIT_CONFIG = {
     "user.name": "clusterspec",
     "user.email": "clusterspec@example.invalid",
@@ -109,9 +111,33 @@ class ScratchCheckout:
             files[f"{self._path(name)}/settings.yaml"] = _CONFIG_MAP.format(name=name)
         return self._commit(files)
 
+    def move_into_chart(self) -> Commit:
+        """Commit a chart with the second ConfigMap, and a HelmRelease of that chart in the ConfigMap's place."""
+        template, chart = self.beside.object, self._path(_CHART)
+        source = {"namespace": template.namespace, **template.get("spec", "sourceRef", default={})}
+        release = {
+            "apiVersion": "helm.toolkit.fluxcd.io/v2",
+            "kind": "HelmRelease",
+            "metadata": {"name": _CHART, "namespace": source["namespace"]},
+            "spec": {
+                "interval": "10m",
+                "timeout": "2m",
+                "chart": {"spec": {"chart": f"./{chart}", "sourceRef": source}},
+            },
+        }
+        return self._commit(
+            {
+                f"{chart}/Chart.yaml": f"apiVersion: v2\nname: {_CHART}\nversion: 1.0.0\n",
+                f"{chart}/templates/settings.yaml": _CONFIG_MAP.format(name=SECOND),
+                f"{self._path(SECOND)}/settings.yaml": yaml.safe_dump(release, sort_keys=False),
+            }
+        )
+
     def share_a_name(self) -> Commit:
         """Commit a rename of the second ConfigMap to the first one's name, and nothing else a hook could reject."""
-        file = f"{self._path(SECOND)}/settings.yaml"
+        file = f"{self._path(_CHART)}/templates/settings.yaml"
+        if not (self.folder / file).exists():
+            file = f"{self._path(SECOND)}/settings.yaml"
         return self._commit({file: (self.folder / file).read_text(encoding="utf-8").replace(SECOND, FIRST)})
 
     def _path(self, name: str) -> str:

@@ -69,8 +69,8 @@ VOLUME_ORPHANED = Rule(
 )
 TWO_OWNERS_ACCEPTED = Rule(
     "TwoOwnersAccepted",
-    summary="The repository's Git hooks accept a commit that makes two Kustomizations apply the same object.",
-    remediation="Add `clusterspec decisions` to the repository's pre-commit hooks.",
+    summary="The repository's Git hooks accept a commit that gives an object two owners.",
+    remediation="Add `clusterspec decisions` to the repository's pre-commit hooks, and enable its rule `one-owner`.",
 )
 KEY_MADE_AGAIN = Rule(
     "KeyMadeAgain",

@@ -23,6 +23,7 @@ A "need" is the text after ``@needs:``. A scenario with an unmet need does not r
     client-secret=NAME          that OIDC client, and its client secret
     admin-group=NAME            that OIDC client, and its admin group
     test-account                `sign_in.account`, or an identity provider administrator who can create a user
+    libsecret                   `secret-tool` is the command of the credential `sealing_key`
     logins                      a website that requires a login
     uploads                     a website with `upload_megabytes`
     git-login                   `[gitops]`, and a token, a key or a public address for its repository
@@ -274,6 +275,13 @@ def _require_etcd(inventory: ParsedInventory) -> None:
     _require_all(inventory, "reach=etcd" if inventory.etcd_credentials else "program=talosctl")
 
 
+def _require_libsecret(inventory: ParsedInventory) -> None:
+    _require_all(inventory, "credentials.sealing_key")
+    program, *_ = inventory.credentials["sealing_key"].command or ("",)
+    if program.rpartition("/")[2] != "secret-tool":
+        raise _UnmetNeed("credentials.sealing_key is not read by secret-tool")
+
+
 def _require_git_login(inventory: ParsedInventory) -> None:
     _require_all(inventory, "gitops", "gitops.branch")
     public = inventory.gitops is not None and (inventory.gitops.url or "").startswith("http")
@@ -331,6 +339,7 @@ NAMED_PREREQUISITES: Mapping[str, Requirement] = {
     "git-login": _require_git_login,
     "internet": _require_internet,
     "ingress-pool": partial(_require_property, "ingress_pool"),
+    "libsecret": _require_libsecret,
     "logins": partial(_require_property, "logins"),
     "redundancy": _require_redundancy,
     "route-switch": _require_route_switch,

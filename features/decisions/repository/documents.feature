@@ -12,3 +12,8 @@ Feature: Documents match the configuration
   Scenario: Links in documents lead to existing files
     Documents were moved, and links to them were not updated.
     Then every file that a document links to or names exists in the repository
+
+  @id:decision-documents-lowercase-names @rule:documents-have-lowercase-names
+  Scenario: Documents have lowercase names
+    A link with the wrong case works on macOS, but not on a Git forge. README.md and other names that tools look for are exempt.
+    Then the file name of every document in the repository is lowercase

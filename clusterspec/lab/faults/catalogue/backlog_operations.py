@@ -3,12 +3,14 @@
 from collections.abc import Callable
 from pathlib import Path
 
+from clusterspec.lab.faults import target_access
 from clusterspec.lab.faults.catalogue import storage
 from clusterspec.lab.faults.fault import Fault
 from clusterspec.lab.faults.kinds import files, kubernetes, process
 from clusterspec.lab.faults.kinds.builders import add_to_namespace
 from clusterspec.lab.faults.kinds.together import Together
 from clusterspec.target.target import Target
+lazy from clusterspec.lab.variants.backlog.keyring import sealing_key as keyring
 
 _VARIANT = "backlog"
 _DEPLOYMENTS = "/apis/apps/v1/namespaces/ledger/deployments"
@@ -38,6 +40,12 @@ def _make_text_replacer(text: str, replacement: str) -> Callable[[Target, Path],
         file.write_text(file.read_text().replace(text, replacement))
 
     return replace_text
+
+
+def _store_another_key(target: Target, _keyring_file: Path) -> None:
+    lab = target_access.require_lab(target)
+    key = lab.run(["openssl", "genrsa", "2048"])
+    lab.run(keyring.build_command(lab.workspace, "private_key", "store", "--label=sealing.key"), stdin=key)
 
 
 DATABASE_KEEPS_PASSWORD = Fault(
@@ -181,13 +189,23 @@ VOLUME_ORPHANED = Fault(
     must_fail=("planned-no-orphaned-volume",),
     variant=_VARIANT,
 )
+KEYRING_HAS_OTHER_KEY = Fault(
+    slug="keyring_has_other_key",
+    kind=files.FileMade(files.LAYER_00, "workspace/keyring/keyrings/login.keyring", _store_another_key),
+    says="the private key in the keyring is not the cluster's sealing key",
+    cause="sealedsecret-wrong-keypair",
+    object="SealingKey of {services.sealed-secrets.namespace}/{services.sealed-secrets.workload}",
+    must_fail=("libsecret-has-sealing-key",),
+    may_fail=("secrets/sealed_secrets", "sealing-key-strong"),
+    variant=_VARIANT,
+)
 HOOK_IGNORES_VIOLATIONS = Fault(
     slug="hook_ignores_violations",
     kind=_edit_checkout_file(".githooks/pre-commit", 'HEAD "$staged"', 'HEAD "$staged" | cat'),
     says="the pre-commit hook pipes the output of its check, which hides the exit status",
     cause="TwoOwnersAccepted",
     object="Repository",
-    must_fail=("planned-ownership-hook",),
+    must_fail=("planned-ownership-hook", "planned-helm-ownership-hook"),
     variant=_VARIANT,
 )
 KEYS_REPLACED_ALWAYS = Fault(

@@ -7,11 +7,14 @@ lazy from clusterspec.lab.lab import Lab
 
 
 def start(lab: Lab) -> None:
-    """Apply the pair as the Secret that sealed-secrets reads."""
-    pair = {"tls.crt": "sealing.crt", "tls.key": "sealing.key"}
-    data = {
-        key: base64.b64encode((lab.persistent / file).read_bytes()).decode() for key, file in pair.items()
-    }
+    """Install the pair from the files of layer 00."""
+    install(lab, (lab.persistent / "sealing.crt").read_text(), (lab.persistent / "sealing.key").read_text())
+
+
+def install(lab: Lab, certificate: str, key: str) -> None:
+    """Apply a pair in PEM format as the Secret that sealed-secrets reads."""
+    pair = {"tls.crt": certificate, "tls.key": key}
+    data = {name: base64.b64encode(pem.encode()).decode() for name, pem in pair.items()}
     namespace = lab.inventory.services["sealed-secrets"].namespace
     lab.apply(lab.render("sealing_key.yaml", namespace=namespace, data=data))
 

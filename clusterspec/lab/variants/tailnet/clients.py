@@ -2,7 +2,9 @@
 
 import json
 
-from clusterspec.lab.lab import Lab
+import yaml
+
+from clusterspec.lab.lab import REPOSITORY, Lab
 from clusterspec.lab.variants.tailnet import control
 from clusterspec.probes.tailnet.client import NO_DAEMON, Client
 from clusterspec.probes.waiting import eventually
@@ -36,6 +38,11 @@ def start(lab: Lab) -> None:
             join(lab, host)
 
 
+def read_advertised_routes() -> list[str]:
+    """Return the subnet routes that the platform's repository configures. Scenarios expect the inventory's."""
+    return yaml.safe_load((REPOSITORY / "tailscale.yaml").read_text(encoding="utf-8"))["advertiseRoutes"]
+
+
 def join(lab: Lab, host: str) -> None:
     """Join a machine to the tailnet with a new single-use key, which is passed in a file. Raises OSError."""
     tailscale, is_router = client(lab, host), host != control.HOST
@@ -51,7 +58,7 @@ def join(lab: Lab, host: str) -> None:
     flags = (
         *("--reset", "--force-reauth", "--timeout=60s", f"--auth-key=file:{_AUTH_KEY_FILE}"),
         *(f"--login-server={control.settings(lab).control}", "--accept-dns=false"),
-        f"--advertise-routes={lab.inventory.routes.advertised}" if is_router else "--accept-routes",
+        f"--advertise-routes={','.join(read_advertised_routes())}" if is_router else "--accept-routes",
     )
     file = lab.write(host, _AUTH_KEY_FILE, auth_key["key"], mode=0o600)
     try:

@@ -212,8 +212,7 @@ def test_every_repository_check_has_a_failing_sample_repository() -> None:
     unbroken = {
         str(name)
         for name, scenario in SCENARIOS.items()
-        if "decision" in scenario.tags
-        and not any(scenario.text.partition(f" of {slug}")[1] for slug in broken)
+        if "decision" in scenario.tags and not any(f"rule:{slug}" in scenario.tags for slug in broken)
     }
     assert unbroken == set(TRIED_ELSEWHERE)
 

@@ -1,4 +1,4 @@
-"""Repository rule: every object is applied by only one Flux Kustomization."""
+"""Repository rule: every object is applied by only one Flux Kustomization, and not also by Helm."""
 
 from collections import defaultdict
 from collections.abc import Iterator
@@ -15,7 +15,11 @@ SHARED_SSA_POLICIES = {"IfNotPresent", "Ignore", "Merge"}
 
 
 def check(repo: Repository) -> Iterator[Violation]:
-    """Report objects that several Kustomizations of a cluster apply, once for each additional owner."""
+    """Report objects that several Kustomizations of a cluster apply, once for each additional owner.
+
+    A HelmRelease of a chart in the repository is an owner too, but only if the rule is enabled by name: the precision
+    of the default rules was measured without it.
+    """
     for cluster in repo.clusters:
         owners: dict[tuple[str, str, str, str], list[RenderedObject]] = defaultdict(list)
         for obj in cluster.objects:
@@ -33,6 +37,20 @@ def check(repo: Repository) -> Iterator[Violation]:
                     cause=_build_grouping_key(cluster, first.renderer, other.renderer),
                     habit="owners",
                 )
+        for release in repo.releases_in(cluster):
+            for obj in release.rendered or ():
+                # Helm creates and deletes a hook, but does not own it.
+                is_hook = obj.get("metadata", "annotations", "helm.sh/hook")
+                if not is_hook and (applied := owners.get(obj.key)):
+                    yield Violation(
+                        applied[0].at("metadata", "name"),
+                        str(applied[0]),
+                        f"Kustomization {applied[0].renderer} owns it, and so does {release} ({obj.at()})",
+                        "the object in either the chart or the Kustomization",
+                        aspect="helm",
+                        cause=str(release),
+                        minor=True,
+                    )
 
 
 def _build_grouping_key(cluster: Cluster, *renderers: str) -> str:

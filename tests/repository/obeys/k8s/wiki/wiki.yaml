@@ -59,3 +59,19 @@ spec:
       secretName: wiki-tls
   rules:
     - host: wiki.example.org
+---
+apiVersion: batch/v1
+kind: CronJob
+metadata:
+  name: wiki-backup
+  namespace: wiki
+spec:
+  schedule: "0 3 * * *"
+  jobTemplate:
+    spec:
+      template:
+        spec:
+          restartPolicy: Never
+          containers:
+            - name: restic
+              image: restic/restic:0.18.0

@@ -1,0 +1,1 @@
+"""Keep the sealing key pair in GNOME Keyring, and read it through libsecret."""
