@@ -9,6 +9,8 @@ Feature: The VPS serves the zone as a secondary
   @id:axfr-complete @conformance @acceptance
   @needs:probe @needs:services.powerdns
   Scenario Outline: AXFR reaches <client>
+    The first row, "AXFR reaches the VPS", is the transfer that makes the zone public.
+
     When <client> requests an AXFR from the DNS VIP
     Then the AXFR contains exactly the records in PowerDNS
 

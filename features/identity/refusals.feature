@@ -3,6 +3,7 @@
 Feature: The identity provider rejects users without permission
   Each party is an application that uses SSO (an OIDC relying party).
   The allowed group (`identity.allowed_group`) is the group whose members may sign in.
+  An application has not admitted a user if it has no session and, where its accounts can be looked up, no account.
 
   When this fails, users without permission can access an application.
   Not covered: rate limits; sessions that were open before; sessions of Vault and Matrix, which are tokens, not cookies.
@@ -12,7 +13,7 @@ Feature: The identity provider rejects users without permission
     Given a user in the allowed group
     When the user signs in to <party> with a wrong password
     Then the provider rejects the password
-    And <party> has no session and no account for the user
+    And <party> has not admitted the user
 
     @each:relying-party
     Examples:
@@ -25,7 +26,7 @@ Feature: The identity provider rejects users without permission
     Given a user outside the allowed group
     When the user signs in to <party> with the right password
     Then the provider rejects the missing permission
-    And <party> has no session and no account for the user
+    And <party> has not admitted the user
     But the provider accepts a user in the allowed group for <party>
 
     @each:relying-party
@@ -38,7 +39,7 @@ Feature: The identity provider rejects users without permission
     Given a disabled user
     When the user signs in to <party> with the right password
     Then the provider rejects the disabled account
-    And <party> has no session and no account for the user
+    And <party> has not admitted the user
 
     @each:relying-party
     Examples:

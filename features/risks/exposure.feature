@@ -1,7 +1,7 @@
 @conformance
 Feature: Common routes to anonymous or excessive access are closed
   When this fails, anybody on the internet, or any pod, gets an account, data or permissions.
-  Not covered: vulnerabilities; passwords other than the published defaults; Matrix guest accounts.
+  Not covered: vulnerabilities; passwords other than the published defaults; Matrix guest accounts; applications without an adapter.
 
   @id:applications-closed @readonly @needs:internet @needs:relying_parties
   Scenario: Applications allow no anonymous sign-up, anonymous read or default password

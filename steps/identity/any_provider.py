@@ -30,9 +30,9 @@ from clusterspec.probes.oidc.forgeries import Tried
 from clusterspec.probes.oidc.issuers import Provider
 from clusterspec.probes.oidc.walk import host_of, strip_query
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.together import map_concurrently
 from clusterspec.target.inventory import ParsedInventory, signin
+from clusterspec.target.inventory.applications import get_application
 
 scenarios("identity/any_provider.feature")
 
@@ -282,7 +282,7 @@ def _send_forgeries(websites: Sequence[Website], inventory: ParsedInventory, rec
 def _guess_username(inventory: ParsedInventory, host: str) -> str:
     """Return a username that probably exists, because a website may trust a header only for known users."""
     for name, party in inventory.relying_parties.items():
-        administrator = party.administrator or APPLICATIONS[name].administrator
+        administrator = party.administrator or get_application(inventory, name).administrator
         if administrator and host_of(party.redirect_uri) == host:
             return administrator
     account = (inventory.sign_in.account if inventory.sign_in else None) or USUAL_ADMINISTRATOR

@@ -45,7 +45,7 @@ def _summarize_exchange(exchanged: TokenExchangeResult) -> str:
 
 @when(
     parsers.parse(
-        "codes for {name:w} are exchanged with a wrong code_verifier, with none, and with the right one"
+        "codes for {name:S} are exchanged with a wrong code_verifier, with none, and with the right one"
     ),
     target_fixture="exchanges",
 )
@@ -72,7 +72,7 @@ def only_right_verifier_succeeds(exchanges: Exchanges) -> None:
         )
 
 
-@when(parsers.parse("the user's code for {name:w} is exchanged twice"), target_fixture="exchanges")
+@when(parsers.parse("the user's code for {name:S} is exchanged twice"), target_fixture="exchanges")
 def exchanged_twice(as_client: GetOidcClient, name: str, person: SsoUser, record: Recorder) -> Exchanges:
     client = as_client(name)
     return Exchanges(client.ref, record("each exchange", _exchange_twice(client, person), client.internet))
@@ -93,7 +93,7 @@ def only_first_exchange_succeeds(exchanges: Exchanges) -> None:
 
 
 @when(
-    parsers.parse("the user's code for {name:w} is exchanged after the code lifetime in the inventory"),
+    parsers.parse("the user's code for {name:S} is exchanged after the code lifetime in the inventory"),
     target_fixture="exchanges",
 )
 def exchanged_late(

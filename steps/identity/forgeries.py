@@ -14,7 +14,7 @@ from clusterspec.journeys.rules.shared import (
     LOGIN_NOT_COMPLETED,
     LOGIN_NOT_STARTED,
 )
-from clusterspec.journeys.shared.people import SsoUser
+from clusterspec.journeys.shared.people import SsoUser, SsoUsers
 from clusterspec.journeys.shared.provider import GetOidcClient
 from clusterspec.journeys.shared.record import Recorder
 from clusterspec.journeys.shared.relying_parties import (
@@ -77,7 +77,7 @@ def _complete_login(attempt: LoginAttempt, record: Recorder) -> SignedIn | Refus
 
 
 @when(
-    parsers.parse("the user signs in to {name:w}, and another client exchanges the code with a wrong secret"),
+    parsers.parse("the user signs in to {name:S}, and another client exchanges the code with a wrong secret"),
     target_fixture="attempt",
 )
 def code_is_stolen(
@@ -101,7 +101,7 @@ def _is_unknown_client(answer: object) -> bool:
     return refused and answer.error in UNKNOWN_CLIENT and answer.status in UNAUTHORIZED
 
 
-@then(parsers.parse("the same code still signs the user in to {name:w}"))
+@then(parsers.parse("the same code still signs the user in to {name:S}"))
 def code_still_works(attempt: LoginAttempt, person: SsoUser, record: Recorder) -> None:
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
         outcome = _complete_login(attempt, record)
@@ -113,7 +113,7 @@ def code_still_works(attempt: LoginAttempt, person: SsoUser, record: Recorder) -
 
 @when(
     parsers.parse(
-        "a login to {name:w} names a redirect URI with another host, another path, no TLS or a longer path"
+        "a login to {name:S} names a redirect URI with another host, another path, no TLS or a longer path"
     ),
     target_fixture="altered",
 )
@@ -153,7 +153,7 @@ def altered_redirect_uris_are_rejected(altered: AlteredLogins) -> None:
 
 
 @when(
-    parsers.parse("the user signs in to {name:w}, and returns with an altered state"),
+    parsers.parse("the user signs in to {name:S}, and returns with an altered state"),
     target_fixture="attempt",
 )
 def returns_with_altered_state(
@@ -163,7 +163,7 @@ def returns_with_altered_state(
 
 
 @when(
-    parsers.parse("the user signs in to {name:w}, and returns with an expired code"), target_fixture="attempt"
+    parsers.parse("the user signs in to {name:S}, and returns with an expired code"), target_fixture="attempt"
 )
 def returns_with_expired_code(
     sign_in: SignIn,
@@ -178,7 +178,7 @@ def returns_with_expired_code(
 
 
 @when(
-    parsers.parse("the user signs in to {name:w}, and returns with a code of another client"),
+    parsers.parse("the user signs in to {name:S}, and returns with a code of another client"),
     target_fixture="attempt",
 )
 def returns_with_foreign_code(
@@ -189,12 +189,27 @@ def returns_with_foreign_code(
     return attempt.follow_changed_redirect(code=other_attempt.callback.code)
 
 
-@then(parsers.parse("{name:w} rejects the login because of {what}"))
-def party_rejects(attempt: LoginAttempt, name: str, what: str, record: Recorder) -> None:
+@then(parsers.parse("{name:S} rejects the login because of {what}"))
+def party_rejects(
+    attempt: LoginAttempt, name: str, what: str, sign_in: SignIn, people: SsoUsers, record: Recorder
+) -> None:
     answer = record(f"the answer of {name}", attempt.outcome, attempt.party.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
         assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
-        assert (answer.session, answer.why) == ("", REASONS[what]), f"{name}: {answer}"
+        reason = REASONS[what] if attempt.party.application.api.ERRORS else ""
+        assert (answer.session, answer.why) == ("", reason), f"{name}: {answer}"
+    if not reason:
+        # The application's errors are unknown, so only a control shows that the forgery caused the rejection.
+        _require_login(attempt.party, people.make(), sign_in, record)
+
+
+def _require_login(party: SsoApplication, person: SsoUser, sign_in: SignIn, record: Recorder) -> None:
+    attempt, expected = sign_in(party, person), SignedIn(party.username_of(person))
+    with blaming(LOGIN_NOT_COMPLETED, party.ref):
+        outcome = _complete_login(attempt, record)
+        assert outcome == expected, (
+            f"the login without a forgery ended with: {format_value(outcome)}; expected: {format_value(expected)}"
+        )
 
 
 @given("a scope that makes the provider issue ID tokens for another audience", target_fixture="scope")
@@ -203,7 +218,7 @@ def foreign_audience(inventory: Inventory, unsupported: StopAsUnsupported) -> st
 
 
 @when(
-    parsers.parse("the user signs in to {name:w}, and the browser adds that scope"), target_fixture="attempt"
+    parsers.parse("the user signs in to {name:S}, and the browser adds that scope"), target_fixture="attempt"
 )
 def returns_with_foreign_audience(
     sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser, scope: str
@@ -211,14 +226,12 @@ def returns_with_foreign_audience(
     return sign_in(relying_party(name), person, extra_scope=scope).follow_changed_redirect()
 
 
-@then(parsers.parse("without that scope {name:w} signs the user in"))
+@then(parsers.parse("without that scope {name:S} signs the user in"))
 def own_audience_is_accepted(
     sign_in: SignIn, attempt: LoginAttempt, person: SsoUser, record: Recorder
 ) -> None:
-    second_attempt = sign_in(attempt.party, person)
+    outcome = _complete_login(sign_in(attempt.party, person), record)
     with blaming(LOGIN_NOT_COMPLETED, attempt.party.ref):
-        outcome = _complete_login(second_attempt, record)
-        assert outcome == SignedIn(attempt.party.username_of(person)), (
-            f"the login without the extra scope ended with: {format_value(outcome)}; expected: "
-            f"{format_value(SignedIn(attempt.party.username_of(person)))}"
+        assert outcome == (expected := SignedIn(attempt.party.username_of(person))), (
+            f"the login without the extra scope ended with: {format_value(outcome)}; expected: {format_value(expected)}"
         )

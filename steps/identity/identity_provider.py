@@ -165,7 +165,7 @@ def certificate_is_trusted(
         ) == {}, f"the identity provider's certificate could not be verified: {format_value(untrusted)}"
 
 
-@when(parsers.parse("the user's code for {name:w} is exchanged"), target_fixture="signed_in")
+@when(parsers.parse("the user's code for {name:S} is exchanged"), target_fixture="signed_in")
 def code_is_exchanged(as_client: GetOidcClient, name: str, person: SsoUser, record: Recorder) -> SignedIn:
     client = as_client(name)
     grant = client.code(person)

@@ -57,7 +57,7 @@ def _start_login(party: SsoApplication, record: Recorder) -> StartedLogin:
     return StartedLogin(party, visitor, answer)
 
 
-@when(parsers.parse("an anonymous client starts a login to {name:w}"), target_fixture="begun")
+@when(parsers.parse("an anonymous client starts a login to {name:S}"), target_fixture="begun")
 def client_starts_login(relying_party: GetSsoApplication, name: str, record: Recorder) -> StartedLogin:
     return _start_login(relying_party(name), record)
 
@@ -106,7 +106,7 @@ def provider_shows_login_page(begun: StartedLogin, inventory: Inventory, record:
         assert isinstance(page, LoginPage), f"the identity provider shows no login page: {page}"
 
 
-@when(parsers.parse("two anonymous clients start a login to {name:w}"), target_fixture="both")
+@when(parsers.parse("two anonymous clients start a login to {name:S}"), target_fixture="both")
 def two_clients_start_login(
     relying_party: GetSsoApplication, name: str, record: Recorder
 ) -> tuple[StartedLogin, StartedLogin]:

@@ -19,14 +19,14 @@ REASONS = {
 }
 
 
-@when(parsers.parse("the user signs in to {name:w} with a wrong password"), target_fixture="attempt")
+@when(parsers.parse("the user signs in to {name:S} with a wrong password"), target_fixture="attempt")
 def wrong_password(
     sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
 ) -> LoginAttempt:
     return sign_in(relying_party(name), person, wrong_password=True)
 
 
-@when(parsers.parse("the user signs in to {name:w} with the right password"), target_fixture="attempt")
+@when(parsers.parse("the user signs in to {name:S} with the right password"), target_fixture="attempt")
 def right_password(
     sign_in: SignIn, relying_party: GetSsoApplication, name: str, person: SsoUser
 ) -> LoginAttempt:
@@ -45,7 +45,7 @@ def provider_rejects(attempt: LoginAttempt, inventory: Inventory, reason: str) -
         )
 
 
-@then(parsers.parse("the provider accepts a user in the allowed group for {name:w}"))
+@then(parsers.parse("the provider accepts a user in the allowed group for {name:S}"))
 def allowed_user_is_accepted(
     sign_in: SignIn, relying_party: GetSsoApplication, name: str, people: SsoUsers
 ) -> None:

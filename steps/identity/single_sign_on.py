@@ -23,9 +23,9 @@ from clusterspec.probes.browser.site import Site
 from clusterspec.probes.oidc.relying_party import Account
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.products.application import EMAIL, ROLE, SOURCE
-from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.probes.vantage import Vantage
 from clusterspec.target.inventory import Identity, Inventory
+from clusterspec.target.inventory.applications import get_unsupported_reason
 
 scenarios("identity/single_sign_on.feature")
 
@@ -108,7 +108,7 @@ class AdminGroup:
         self._inventory, self._unsupported = inventory, unsupported
 
     def __call__(self, name: str) -> str:
-        if reason := get_unsupported_reason(name, self._inventory, admin_group=True):
+        if reason := get_unsupported_reason(name, self._inventory, "admin_group"):
             self._unsupported(reason)
         return self._inventory.relying_parties[name.lower()].admin_group or ""
 
@@ -126,7 +126,7 @@ def _require_new_member(party: SsoApplication, person: SsoUser) -> Member:
     return Member(person, party)
 
 
-@given(parsers.parse("a new user in the admin group of {name:w}"), target_fixture="member")
+@given(parsers.parse("a new user in the admin group of {name:S}"), target_fixture="member")
 def new_administrator(
     relying_party: GetSsoApplication, admin_group: AdminGroup, people: SsoUsers, name: str
 ) -> Member:
@@ -134,7 +134,7 @@ def new_administrator(
     return _require_new_member(relying_party(name), people.make(group))
 
 
-@given(parsers.parse("a new user of {name:w}"), target_fixture="member")
+@given(parsers.parse("a new user of {name:S}"), target_fixture="member")
 def new_user(relying_party: GetSsoApplication, people: SsoUsers, name: str) -> Member:
     return _require_new_member(relying_party(name), people.make())
 
@@ -151,7 +151,7 @@ def was_no_administrator(browse: BrowserLogins, member: Member) -> Session:
     return session
 
 
-@when(parsers.parse("the user signs in to {name:w} in a browser"), target_fixture="session")
+@when(parsers.parse("the user signs in to {name:S} in a browser"), target_fixture="session")
 def signs_in(browse: BrowserLogins, member: Member) -> Session:
     return browse.sign_in(member)
 
@@ -173,21 +173,29 @@ def joins_admin_group(
 
 
 @when(
-    parsers.parse("the user signs out of {name:w} and of the identity provider"), target_fixture="signed_out"
+    parsers.parse("the user signs out of {name:S} and of the identity provider"), target_fixture="signed_out"
 )
 def signs_out(browse: BrowserLogins, session: Session) -> SignedOut | Stuck | NetworkFailure:
     return browse.sign_out(session)
 
 
-@then(parsers.parse("the user is an administrator of {name:w}"))
+@then(parsers.parse("the user is an administrator of {name:S}"))
 def is_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
         assert session.has_role(administrator=True), (
             f"the user is not signed in as an administrator: {session.outcome}"
+            + _explain_missing_role(session)
         )
 
 
-@then(parsers.parse("the user is not an administrator of {name:w}"))
+def _explain_missing_role(session: Session) -> str:
+    party = session.member.party
+    if not session.has_role(administrator=False):
+        return ""
+    return f"; {party.name} did not grant the role to a member of the group {party.settings.admin_group}"
+
+
+@then(parsers.parse("the user is not an administrator of {name:S}"))
 def is_no_administrator(session: Session) -> None:
     with blaming(ROLE_DIFFERS, session.member.party.ref):
         assert session.has_role(administrator=False), (
@@ -195,16 +203,24 @@ def is_no_administrator(session: Session) -> None:
         )
 
 
-@then(parsers.parse("the account record of {name:w} matches the user"))
+@then(parsers.parse("the account record of {name:S} matches the user"))
 def account_matches(session: Session) -> None:
-    party, person = session.member.party, session.member.person
+    party = session.member.party
     with blaming(ACCOUNT_DIFFERS, party.ref):
-        account = _get_account_fields(party.account(person), party)
+        account = _get_account_fields(_find_account(session), party)
         assert account == _build_expected_fields(session), describe_mismatch(
             f"the user's account in {party.name} has unexpected values",
             account,
             _build_expected_fields(session),
         )
+
+
+def _find_account(session: Session) -> Account | None:
+    """Return the account from the admin API, or else the one that the application shows in the user's session."""
+    party, outcome = session.member.party, session.outcome
+    if party.application.has_accounts or not isinstance(outcome, Landed):
+        return party.account(session.member.person)
+    return Account(outcome.username, outcome.email, outcome.administrator)
 
 
 def _get_account_fields(account: Account | None, party: SsoApplication) -> dict[str, object]:
@@ -227,7 +243,7 @@ def _build_expected_fields(session: Session) -> dict[str, object]:
 
 
 @then(
-    parsers.parse("{name:w} rejects the old session, and the identity provider asks for the password"),
+    parsers.parse("{name:S} rejects the old session, and the identity provider asks for the password"),
 )
 def session_has_ended(signed_out: SignedOut | Stuck | NetworkFailure, member: Member) -> None:
     with blaming(SESSION_NOT_ENDED, member.party.ref):

@@ -10,25 +10,41 @@ from clusterspec.core.findings.ref import Ref
 from clusterspec.journeys.shared.accepted import DropAccepted
 from clusterspec.journeys.shared.record import Recorder, RequireSome, no_findings, require_any
 from clusterspec.journeys.shared.risks import AdminApis
-from clusterspec.journeys.wiring import RunHealthCheck
+from clusterspec.journeys.wiring import RunHealthCheck, StopAsUnsupported
 from clusterspec.probes.oidc.walk import host_of
-from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.strangers import providers, vault, visitor
 from clusterspec.probes.strangers.visitor import Visitor
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory.applications import get_application
 
 scenarios("risks/exposure.feature")
 
 
 @then("no application lets a visitor sign up, read its data, or sign in with a default password")
 def applications_are_closed(
-    inventory: Inventory, internet: Vantage, products: AdminApis, record: Recorder, unaccepted: DropAccepted
+    inventory: Inventory,
+    internet: Vantage,
+    products: AdminApis,
+    record: Recorder,
+    unaccepted: DropAccepted,
+    unsupported: StopAsUnsupported,
 ) -> None:
-    hosts = {name: host_of(party.login_start) for name, party in inventory.relying_parties.items()}
+    hosts = _list_audited_hosts(inventory) or unsupported(
+        "no application in [relying_parties] has an adapter"
+    )
     record("the applications", hosts, internet)
     no_findings(unaccepted(_check_applications(hosts, inventory, internet, products)))
+
+
+def _list_audited_hosts(inventory: Inventory) -> dict[str, str]:
+    parties = inventory.relying_parties.items()
+    return {
+        name: host_of(party.login_start)
+        for name, party in parties
+        if get_application(inventory, name).open_to
+    }
 
 
 def _check_applications(
@@ -36,8 +52,9 @@ def _check_applications(
 ) -> list[Finding]:
     def check(name: str) -> Iterable[Finding]:
         ref, get_password = Ref("Application", "", name), partial(admin_apis.password_of, name)
-        return APPLICATIONS[name].open_to(
-            Visitor(ref, hosts[name], internet, inventory.public_roots, get_password)
+        audit = get_application(inventory, name).open_to
+        return (
+            audit(Visitor(ref, hosts[name], internet, inventory.public_roots, get_password)) if audit else ()
         )
 
     return _collect_findings(check, hosts)

@@ -123,6 +123,19 @@ def test_explain_finds_a_scenario_by_its_title(title, name):
     assert explain(title)["id"] == name
 
 
+@pytest.mark.parametrize(
+    ("file", "title"),
+    [
+        ("bootstrap/turnkey", "Bootstrap from scratch succeeds"),
+        ("dns/zone_replication", "AXFR reaches the VPS"),
+        ("identity/single_sign_on", "Gitea SSO login creates an admin user"),
+    ],
+)
+def test_a_text_search_of_the_features_finds_the_whole_title(file, title):
+    text = (paths.ROOT / f"features/{file}.feature").read_text(encoding="utf-8")
+    assert f'"{title}"' in text or f": {title}\n" in text
+
+
 def test_explain_finds_shared_and_builtin_sentences_in_a_new_process():
     assert {"sentence": AXFR[1], "scenario": "axfr-complete"} in explain("--steps", "axfr")["steps"]
     assert any(step["scenario"] is None for step in explain("--steps", "clicks")["steps"])

@@ -15,7 +15,7 @@ def sign_in_and_remove(wire, application):
     api, pages, sign_in = application.api, application.pages, application.sign_in
     page, site = wire.page(), Site(ORIGIN + sign_in.start)
     assert pages.begin(page, site) is page
-    assert pages.landed(page, site) == Greeted("anna", "a@example.org")
+    assert pages.landed(page, site) == Greeted("anna")
     assert (pages.is_administrator(page, site), pages.accepts(page, site, Held())) == (True, True)
     pages.sign_out(page, site)
 

@@ -112,7 +112,13 @@ class Wire:
             )
             return reply.status, reply.json()
 
+        def fetch_in_tab(_script, arguments):
+            url, options = arguments
+            reply = self.request(HERE, options["method"], url, headers=options["headers"])
+            return reply.status, reply.text
+
         window.goto, window.evaluate = goto, fetch
+        window.context.new_page().evaluate = fetch_in_tab
         return window
 
     @contextmanager

@@ -15,7 +15,6 @@ from clusterspec.probes.capacity.levels import Expiry
 from clusterspec.probes.kubernetes import Api
 from clusterspec.probes.nameservers import powerdns
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.secret_stores.vault_reader import VaultReader, open_reader
 from clusterspec.probes.settings import platform, providers
 from clusterspec.probes.settings.holdings import TRACKED_OBJECTS_KEY
@@ -26,6 +25,7 @@ from clusterspec.target.identity.administration import make_admin_client
 from clusterspec.target.identity.authentik import Authentik
 from clusterspec.target.identity.keycloak import Keycloak
 from clusterspec.target.inventory import Inventory
+from clusterspec.target.inventory.applications import get_application
 from clusterspec.target.resources import people, vault
 from clusterspec.target.resources.accounts import MALFORMED_RESPONSE_ERRORS, Accounts
 from clusterspec.target.secret import Secret
@@ -87,7 +87,10 @@ class ProductAdminAccess:
             if source == VAULT:
                 return list(credentials.list_vault_expiries(self.vault()))
             if source == APPLICATION:
-                readers = ((APPLICATIONS[name].ends, name) for name in self._list_accessible_applications())
+                readers = (
+                    (get_application(self._target.inventory, name).ends, name)
+                    for name in self._list_accessible_applications()
+                )
                 return [
                     expiry
                     for list_expiries, name in readers
@@ -110,7 +113,10 @@ class ProductAdminAccess:
 
     def password_of(self, application: str, account: str) -> str:
         """Return the inventory's password of an account; "" if it has none, or this run may not read it."""
-        adapter, party_config = APPLICATIONS[application], self._target.inventory.relying_parties[application]
+        adapter, party_config = (
+            get_application(self._target.inventory, application),
+            self._target.inventory.relying_parties[application],
+        )
         return (
             self._read_optional_credential(adapter.credential)
             if account == (party_config.administrator or adapter.administrator)
@@ -170,13 +176,13 @@ class ProductAdminAccess:
     def _list_accessible_applications(self) -> Iterator[str]:
         inventory = self._target.inventory
         for name in inventory.relying_parties:
-            if APPLICATIONS[name].credential in {"", *inventory.credentials}:
+            if get_application(self._target.inventory, name).credential in {"", *inventory.credentials}:
                 yield name
 
     def _read_application_settings(self) -> Settings:
         settings: Settings = {}
         for name in self._list_accessible_applications():
-            if read_settings := APPLICATIONS[name].settings:
+            if read_settings := get_application(self._target.inventory, name).settings:
                 settings = {**settings, **read_settings(self._accounts().administration(name))}
         return settings
 

@@ -3,8 +3,8 @@
 For example, a table tagged ``@each:pool`` gets one row per address pool: each written row is a template in which
 ``<pool>`` is replaced. ``<nth>`` is a node's ordinal, such as "first".
 
-``<party>`` is a relying party. These rows do not depend on the inventory: each folder of ``applications/`` has a row,
-and the scenario of an application that the inventory lacks is *unsupported*.
+``<party>`` is a relying party: each application with an adapter, whose scenario is *unsupported* if the inventory lacks
+it, and then each application that only the inventory describes.
 """
 
 from collections.abc import Callable, Iterable, Mapping, Sequence
@@ -15,6 +15,7 @@ from pytest_bdd.parser import PARAM_RE, render_string
 from clusterspec.probes.products.application import Application
 from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.target.inventory import ParsedInventory
+from clusterspec.target.inventory.applications import get_application
 from clusterspec.target.inventory.model import Node
 from clusterspec.target.inventory.ordinals import ordinal
 
@@ -35,9 +36,13 @@ class RowSource:
 
 
 def _make_application_source(predicate: Callable[[Application], bool]) -> RowSource:
-    def list_rows(_inventory: ParsedInventory) -> list[Values]:
+    def list_rows(inventory: ParsedInventory) -> list[Values]:
+        described = [key for key, party in inventory.relying_parties.items() if party.whoami]
+        names = (
+            key for key, application in APPLICATIONS.items() if key in described or predicate(application)
+        )
         return [
-            {"party": application.name} for application in APPLICATIONS.values() if predicate(application)
+            {"party": get_application(inventory, key).name} for key in dict.fromkeys((*names, *described))
         ]
 
     return RowSource(frozenset({"party"}), list_rows)

@@ -23,11 +23,11 @@ from clusterspec.probes.oidc.signin import Callback
 from clusterspec.probes.oidc.tokens import Client, RefusedExchange, Revealed, Tokens, Verifier
 from clusterspec.probes.oidc.walk import LoginSession, host_of
 from clusterspec.probes.outcomes import NetworkFailure
-from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM_CLOCK
 from clusterspec.probes.web.http import Response
 from clusterspec.target.inventory import Acme, Inventory, RelyingParty
+from clusterspec.target.inventory.applications import get_unsupported_reason
 
 TokenExchangeResult = Tokens | RefusedExchange | NetworkFailure
 
@@ -119,7 +119,7 @@ class GetOidcClient:
 
     def __call__(self, name: str) -> OidcClient:
         """Return the client for a relying party such as "Gitea". Without its secret, the scenario is unsupported."""
-        if reason := get_unsupported_reason(name, self._inventory, client=True):
+        if reason := get_unsupported_reason(name, self._inventory, "client"):
             self._unsupported(reason)
         return self._build_client(name.lower(), SecretFile(self._credential(f"{name.lower()}-client")))
 

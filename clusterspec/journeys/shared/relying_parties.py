@@ -22,11 +22,10 @@ from clusterspec.probes.oidc.signin import Callback, Denied
 from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.products.application import Application
-from clusterspec.probes.products.catalogue import APPLICATIONS
-from clusterspec.probes.products.support import get_unsupported_reason
 from clusterspec.probes.vantage import Vantage
 from clusterspec.probes.waiting import SYSTEM_CLOCK, Timeouts
 from clusterspec.target.inventory import Acme, Identity, Inventory, RelyingParty
+from clusterspec.target.inventory.applications import get_application, get_unsupported_reason
 
 
 @dataclass(frozen=True, slots=True)
@@ -94,10 +93,12 @@ class SsoApplication:
         return self.application.username.format(name=self.name_of(person), domain=domain)
 
     def account(self, person: SsoUser) -> Account | None:
-        """Return and record the user's account in the application, or None if there is no account.
+        """Return and record the user's account in the application, or None if none can be found.
 
         The request is retried, because a replicated application returns errors during a leader election.
         """
+        if not self.application.has_accounts:
+            return None
         name, access = self.name_of(person), self.access()
         return self.eventually(
             lambda: self.application.api.account(self.internet, self.host, name, access, self.roots),
@@ -187,7 +188,10 @@ class GetSsoApplication:
         """Return a relying party. If the inventory does not list it, the scenario is unsupported."""
         if reason := get_unsupported_reason(name, self._inventory):
             self._unsupported(reason)
-        settings, application = self._inventory.relying_parties[name.lower()], APPLICATIONS[name.lower()]
+        settings, application = (
+            self._inventory.relying_parties[name.lower()],
+            get_application(self._inventory, name.lower()),
+        )
         roots, eventually = self._acme.chosen.roots, self._eventually
         access = partial(self._get_admin_access, settings, application)
         return SsoApplication(settings, application, self._internet, roots, access, eventually)
@@ -285,8 +289,8 @@ def disabled_user(people: SsoUsers) -> SsoUser:
     return people.make(enabled=False)
 
 
-@then(parsers.parse("{name:w} has no session and no account for the user"))
-def no_session_and_no_account(attempt: LoginAttempt, person: SsoUser) -> None:
+@then(parsers.parse("{name:S} has not admitted the user"))
+def is_not_admitted(attempt: LoginAttempt, person: SsoUser) -> None:
     session = attempt.party.application.api.session(attempt.visitor, attempt.party.host)
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
         account = attempt.party.account(person)

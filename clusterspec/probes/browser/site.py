@@ -118,8 +118,14 @@ class Pages(Protocol):
 
 
 def cookies_for(page: Page, site: Site) -> Held:
-    """Return the cookies that the window sends to the site."""
-    return Held(tuple(page.context.cookies(site.url)))
+    """Return the cookies that the window sends to the site, on any path."""
+    cookies = page.context.cookies()
+    return Held(tuple(cookie for cookie in cookies if is_sent_to(cookie.get("domain", ""), site.host)))
+
+
+def is_sent_to(cookie_domain: str, host: str) -> bool:
+    """Return whether a cookie is for this host. A leading dot includes the subdomains."""
+    return f".{host}".endswith(cookie_domain) if cookie_domain.startswith(".") else host == cookie_domain
 
 
 @contextmanager

@@ -74,21 +74,21 @@ class LoginSession:
 
     def get(self, url: str, headers: Mapping[str, str] = _NO_HEADERS) -> Page | NetworkFailure:
         """Request a page; a redirect is returned, not followed."""
-        return self._send("GET", url, headers)
+        return self.send("GET", url, headers)
 
     def post(
         self, url: str, fields: Mapping[str, str], headers: Mapping[str, str] = _NO_HEADERS
     ) -> Page | NetworkFailure:
         """Send a form."""
         all_headers = {"Content-Type": "application/x-www-form-urlencoded", **headers}
-        return self._send("POST", url, all_headers, urlencode(fields).encode())
+        return self.send("POST", url, all_headers, urlencode(fields).encode())
 
     def post_json(
         self, url: str, document: Mapping[str, Any], headers: Mapping[str, str] = _NO_HEADERS
     ) -> Page | NetworkFailure:
         """Send JSON."""
         all_headers = {"Content-Type": "application/json", "Accept": "application/json", **headers}
-        return self._send("POST", url, all_headers, json.dumps(document).encode())
+        return self.send("POST", url, all_headers, json.dumps(document).encode())
 
     def follow(self, page: Page | NetworkFailure, stop: Callable[[str], bool]) -> Page | NetworkFailure:
         """Follow redirects until `stop` returns true for a target URL, and return the last response."""
@@ -103,9 +103,10 @@ class LoginSession:
         )
         return last if isinstance(last, NetworkFailure) else last.answer
 
-    def _send(
+    def send(
         self, method: str, url: str, headers: Mapping[str, str], body: bytes | None = None
     ) -> Page | NetworkFailure:
+        """Send a request; a redirect is returned, not followed."""
         if urlsplit(url).scheme not in {"http", "https"} or not host_of(url):
             return Malformed("the URL is not a valid HTTP(S) URL")
         try:

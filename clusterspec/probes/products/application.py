@@ -1,7 +1,7 @@
 """The interface that each application adapter implements.
 
-An adapter lets the SSO scenarios sign in to one product, such as Gitea, and inspect its accounts. The inventory lists
-these applications under `[relying_parties]`.
+An adapter lets the SSO scenarios sign in to one product, such as Gitea, and inspect its accounts. For other products,
+`endpoints` implements the interface from the inventory's `[relying_parties]` table.
 """
 
 from __future__ import annotations
@@ -70,13 +70,12 @@ class LoginApi(Protocol):
 
     In all methods, `host` is the application's hostname, `walker` is an HTTP client with a cookie jar, and `party`
     holds the application's OIDC client settings from the inventory.
-
-    Attributes:
-        ERRORS: Maps the application's lowercase error messages to the reasons for a rejected login (`Refusal.why`).
-
     """
 
-    ERRORS: Mapping[str, str]
+    @property
+    def ERRORS(self) -> Mapping[str, str]:  # noqa: N802 - a constant in a module
+        """Maps lowercase error messages to the reasons for a rejected login (`Refusal.why`); empty if unknown."""
+        ...
 
     def begin(self, walker: LoginSession, party: Party) -> Start | Page | NetworkFailure:
         """Start a login; return the authorization request, or the page that came instead."""
@@ -134,6 +133,7 @@ class Application:
 
     Attributes:
         name: The product name. In lowercase, it is the subpackage name and the key in `[relying_parties]`.
+        has_accounts: Whether `api` can look up and remove accounts.
         credential: The `[credentials]` entry used to read accounts; "" if accounts are publicly readable.
         removal_credential: The entry used to remove accounts, if it differs from `credential`.
         administrator: The default username for the credential; "" if the credential is a token.
@@ -153,7 +153,8 @@ class Application:
     name: str
     api: LoginApi
     pages: Pages
-    sign_in: SsoDefaults
+    sign_in: SsoDefaults = SsoDefaults("", "")
+    has_accounts: bool = True
     credential: str = ""
     removal_credential: str = ""
     administrator: str = ""
@@ -163,6 +164,6 @@ class Application:
     checks_audience: bool = False
     ends_session_by: str = "signing out"
     cookies: tuple[str, ...] = ()
-    open_to: Callable[[Visitor], Iterable[Finding]] = lambda _visitor: ()
+    open_to: Callable[[Visitor], Iterable[Finding]] | None = None
     settings: Callable[[AdminClient], Settings] | None = None
     ends: Callable[[AdminClient], Iterable[Expiry]] | None = None

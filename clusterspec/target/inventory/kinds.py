@@ -4,6 +4,7 @@ Each description completes "allowed: …" in an error, and is part of the refere
 """
 
 import os
+import re
 import uuid
 from collections.abc import Callable
 from contextlib import suppress
@@ -24,6 +25,7 @@ from pydantic import (
     ValidationInfo,
 )
 from pydantic_core import PydanticCustomError
+lazy import jmespath
 
 from clusterspec.core import durations
 from clusterspec.core.kube import node_selectors
@@ -106,6 +108,19 @@ def _validate_url(text: str, schemes: tuple[str, ...] = ("https",)) -> str:
 
 def _validate_secret_host(text: str) -> str:
     _validate_url(text if "//" in text else f"https://{text}", ("http", "https"))
+    return text
+
+
+def _validate_jmespath(text: str) -> str:
+    jmespath.compile(text)  # its errors are ValueErrors
+    return text
+
+
+def _validate_regex(text: str) -> str:
+    try:
+        re.compile(text)
+    except re.PatternError:
+        raise ValueError from None
     return text
 
 
@@ -233,6 +248,17 @@ NamespacedName = Annotated[
 ]
 _URL_PATH_HELP = 'a path that begins with "/", without a query'
 UrlPath = Annotated[str, Field(strict=True, pattern=r"^/[^\s?#]*$", description=_URL_PATH_HELP)]
+RequestPath = Annotated[
+    str, Field(strict=True, pattern=r"^/[^\s#]*$", description='a path that begins with "/"')
+]
+Header = Annotated[
+    str, Field(strict=True, pattern=r"^[A-Za-z0-9_-]+: [ -~]+$", description='a header, as "Name: value"')
+]
+DenialStatus = Annotated[
+    int, Field(strict=True, ge=300, le=499, description="an HTTP status from 300 to 499")
+]
+JmesPath = Annotated[Text, AfterValidator(_validate_jmespath), Field(description="a JMESPath expression")]
+Regex = Annotated[Text, AfterValidator(_validate_regex), Field(description="a regular expression")]
 _VERSION = r"^v\d+\.\d+\.\d+(-[0-9A-Za-z.-]+)?(\+[0-9A-Za-z.-]+)?$"
 _VERSION_HELP = 'a Kubernetes version, for example "v1.36.3"'
 Version = Annotated[str, Field(strict=True, pattern=_VERSION, description=_VERSION_HELP)]

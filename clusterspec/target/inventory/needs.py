@@ -22,6 +22,8 @@ A "need" is the text after ``@needs:``. A scenario with an unmet need does not r
     accounts=NAME               that OIDC client, and the credential of the application's administrator
     client-secret=NAME          that OIDC client, and its client secret
     admin-group=NAME            that OIDC client, and its admin group
+    roles=NAME, logout=NAME     that OIDC client, and an adapter or the key `is_admin`, or `logout`
+    audience=NAME               that OIDC client, and an adapter or the key `checks_audience`
     test-account                `sign_in.account`, or an identity provider administrator who can create a user
     libsecret                   `secret-tool` is the command of the credential `sealing_key`
     logins                      a website that requires a login
@@ -48,8 +50,7 @@ from functools import cache, partial
 from typing import Any, get_args
 
 from clusterspec.core.jsonobjects import mapping_or_empty
-from clusterspec.probes.products.catalogue import APPLICATIONS
-from clusterspec.probes.products.support import get_unsupported_reason
+from clusterspec.target.inventory.applications import Ability, get_application, get_unsupported_reason
 from clusterspec.target.inventory.errors import MISSING_KEY_PREFIX, LeftOut
 from clusterspec.target.inventory.grammar import (
     get_table_keys,
@@ -92,6 +93,7 @@ _IMPLIED_NEEDS: Mapping[str, tuple[str, ...]] = {
 }
 """The workstation prerequisites that each need implies, so that scenarios need not repeat them."""
 _BROWSER = "browser"
+_ANY_APPLICATION = ("the names in [relying_parties]",)
 _VANTAGE_LABELS = {"internet": "the public internet", "vps": "the VPS"}
 
 Requirement = Callable[[ParsedInventory], None]
@@ -167,7 +169,7 @@ def _get_sort_key(need: str) -> tuple[int, int, str]:
     name, equals, _ = need.partition("=")
     if need == CONVENTIONS:
         return -1, 0, need
-    if equals and PREREQUISITES_WITH_VALUE[name].values is APPLICATIONS:
+    if equals and PREREQUISITES_WITH_VALUE[name].values is _ANY_APPLICATION:
         return 0, list(PREREQUISITES_WITH_VALUE).index(name), need
     if equals or name in NAMED_PREREQUISITES:
         return 2, need.count("."), need
@@ -368,6 +370,8 @@ class WithValue:
         """Return whether the value is allowed for this need."""
         if self.values is None:
             return re.fullmatch(r"[1-9][0-9]{0,3}", value) is not None and int(value) <= _MAX_NODES
+        if self.values is _ANY_APPLICATION:
+            return re.fullmatch(r"[a-z][a-z0-9-]*", value) is not None
         return value in self.values
 
 
@@ -387,17 +391,15 @@ def _require_etcd_members(number: str, inventory: ParsedInventory) -> None:
     inventory.controlplanes.require_exactly(int(number))
 
 
-def _require_application(
-    name: str, inventory: ParsedInventory, *, client: bool = False, admin_group: bool = False
-) -> None:
-    if reason := get_unsupported_reason(name, inventory, client=client, admin_group=admin_group):
+def _require_application(name: str, inventory: ParsedInventory, ability: Ability = "login") -> None:
+    if reason := get_unsupported_reason(name, inventory, ability):
         raise _UnmetNeed(reason)
 
 
 def _require_accounts(name: str, inventory: ParsedInventory) -> None:
     _require_application(name, inventory)
     _require_all(inventory, f"relying_parties.{name}.username_claim")
-    if credential := APPLICATIONS[name].credential:
+    if credential := get_application(inventory, name).credential:
         _require_all(inventory, f"credentials.{credential}")
 
 
@@ -442,10 +444,13 @@ def _require_absent(section: str, inventory: ParsedInventory) -> None:
 
 
 PREREQUISITES_WITH_VALUE: Mapping[str, WithValue] = {
-    "admin-group": WithValue(partial(_require_application, admin_group=True), APPLICATIONS),
-    "application": WithValue(_require_application, APPLICATIONS),
-    "client-secret": WithValue(partial(_require_application, client=True), APPLICATIONS),
-    "accounts": WithValue(_require_accounts, APPLICATIONS),
+    "admin-group": WithValue(partial(_require_application, ability="admin_group"), _ANY_APPLICATION),
+    "application": WithValue(_require_application, _ANY_APPLICATION),
+    "client-secret": WithValue(partial(_require_application, ability="client"), _ANY_APPLICATION),
+    "accounts": WithValue(_require_accounts, _ANY_APPLICATION),
+    "roles": WithValue(partial(_require_application, ability="is_admin"), _ANY_APPLICATION),
+    "logout": WithValue(partial(_require_application, ability="logout"), _ANY_APPLICATION),
+    "audience": WithValue(partial(_require_application, ability="checks_audience"), _ANY_APPLICATION),
     "workers": WithValue(_require_workers),
     "control-planes": WithValue(_require_control_planes),
     "etcd-members": WithValue(_require_etcd_members),

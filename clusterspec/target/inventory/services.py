@@ -234,6 +234,26 @@ class Identity(Table):
 
 
 @dataclass(frozen=True, slots=True)
+class EndpointSpec(Table):
+    """A request with the signed-in user's cookies, and at most one way to read its response."""
+
+    path: kinds.RequestPath
+    """the path at the application's host"""
+    method: Literal["GET", "POST"] = "GET"
+    """the HTTP method; the request has no body"""
+    headers: tuple[kinds.Header, ...] = ()
+    """further headers, in which `{cookie.NAME}` is a cookie's value"""
+    json: kinds.JmesPath | None = None
+    """selects the username, or `true` or `false`, in a JSON response"""
+    pattern: kinds.Regex | None = None
+    """captures the username in its first group, or matches only for an administrator"""
+    cookie: kinds.Text | None = None
+    """the cookie that holds the username if the request succeeds"""
+    denied: tuple[kinds.DenialStatus, ...] = (401, 403)
+    """the statuses that mean "nobody" or "no"; 302 stands for any redirect"""
+
+
+@dataclass(frozen=True, slots=True)
 class RelyingParty(Table):
     """An application that signs users in at the identity provider: an OpenID Connect client."""
 
@@ -253,6 +273,18 @@ class RelyingParty(Table):
     """the user name for the credential `<application>-admin`; default: the application's standard admin user"""
     role: kinds.Text | None = None
     """Vault: the role of the auth method"""
+    whoami: EndpointSpec | None = None
+    """returns the signed-in user. An application without an adapter needs this key, which the following keys depend
+    on; with it, the table replaces an adapter"""
+    is_admin: EndpointSpec | None = None
+    """tells whether the user is an administrator; without `json` or `pattern`, a successful request means yes"""
+    logout: EndpointSpec | None = None
+    """ends the session"""
+    account: kinds.RequestPath | None = None
+    """the path of the account `{user}` in the JSON admin API, for GET and DELETE with the credential
+    `<application>-admin`: a bearer token, or the password of `administrator`"""
+    checks_audience: kinds.Flag = False
+    """`true`: the application reads the ID token, and must reject one for another audience"""
 
 
 @dataclass(frozen=True, slots=True)

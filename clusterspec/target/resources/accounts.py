@@ -14,9 +14,9 @@ from clusterspec.probes.oidc.relying_party import NOT_FOUND, Access
 from clusterspec.probes.oidc.walk import host_of
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.products.application import AdminClient, Application
-from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.vantage import Vantage
 from clusterspec.target.inventory import LeftOut, ParsedInventory, RelyingParty
+from clusterspec.target.inventory.applications import get_application
 from clusterspec.target.resources import web
 from clusterspec.target.secret import Secret
 
@@ -85,8 +85,8 @@ class Accounts:
         """Remove the accounts of users, by their names at the identity provider; return the failures."""
         names, failures = list(usernames), list[str]()
         for party, party_config in self._inventory.relying_parties.items():
-            application = APPLICATIONS[party]
-            for name in names:
+            application = get_application(self._inventory, party)
+            for name in names if application.has_accounts else ():
                 username = f"{name}@{EMAIL_DOMAIN}" if party_config.username_claim == "email" else name
                 try:
                     application.api.remove(self._build_admin_client(application, party_config), username)
@@ -97,7 +97,9 @@ class Accounts:
 
     def administration(self, party: str) -> AdminClient:
         """Return the API of a relying party, with the credential of its administrator."""
-        return self._build_admin_client(APPLICATIONS[party], self._inventory.relying_parties[party])
+        return self._build_admin_client(
+            get_application(self._inventory, party), self._inventory.relying_parties[party]
+        )
 
     def _build_admin_client(self, application: Application, party_config: RelyingParty) -> _Administration:
         name = application.removal_credential or application.credential

@@ -1,4 +1,4 @@
-"""Starts the OIDC clients: Gitea, a website behind Apache's mod_auth_openidc, and the zot registry."""
+"""Starts the OIDC clients: Gitea, a website behind Apache's mod_auth_openidc, the zot registry and JupyterHub."""
 
 from __future__ import annotations
 
@@ -8,9 +8,10 @@ import shutil
 from clusterspec.lab.artifacts import system
 from clusterspec.target.programs import conda
 from tests.products import built
+from tests.products.applications.artifacts import install_application, install_python
 from tests.products.sso import artifacts
-from tests.products.sso.directory import CLIENT_SECRET, GROUP, SCOPES
-from tests.products.sso.providers import KEYCLOAK_ISSUER, REGISTRY_ADMINS
+from tests.products.sso.directory import CLIENT_SECRET, GROUP, PASSWORD, SCOPES
+from tests.products.sso.providers import HUB_ADMINS, KEYCLOAK_ISSUER, REGISTRY_ADMINS
 from tests.products.sso.sandbox import Sandbox
 
 _PAGES = {
@@ -76,6 +77,7 @@ def start_zot(
     external_url: str = "https://registry.example.test",
     username_claim: str = "preferred_username",
     groups_claim: str = "groups",
+    admin_group: str = REGISTRY_ADMINS,
     team_default_actions: tuple[str, ...] = ("read",),
 ) -> None:
     """Start or restart zot. Every user can pull, developers push to team/, and administrators push anywhere."""
@@ -95,7 +97,7 @@ def start_zot(
                 "policies": [{"groups": [GROUP], "actions": push}],
             },
         },
-        "adminPolicy": {"groups": [REGISTRY_ADMINS], "actions": [*push, "delete"]},
+        "adminPolicy": {"groups": [admin_group], "actions": [*push, "delete"]},
     }
     config = {
         "storage": {"rootDirectory": str(sandbox.folder / "zot"), "gc": False, "dedupe": False},
@@ -111,4 +113,22 @@ def start_zot(
     (sandbox.folder / "zot.json").write_text(json.dumps(config))
     sandbox.start_server(
         "zot", 5000, [built.programs("zot") / "zot", "serve", "zot.json"], SSL_CERT_FILE=sandbox.ca_file
+    )
+
+
+def start_jupyterhub(sandbox: Sandbox, admin_group: str = HUB_ADMINS) -> None:
+    """Start or restart hub.example.test. `PASSWORD` is an API token that may read and delete users."""
+    config = sandbox.render_config(
+        "jupyterhub.conf",
+        issuer=KEYCLOAK_ISSUER,
+        client_secret=CLIENT_SECRET,
+        admin_group=admin_group,
+        token=PASSWORD,
+    )
+    sandbox.start_server(
+        "jupyterhub",
+        8081,
+        [install_python(), "-B", "-m", "jupyterhub", "-f", config.rename(config.with_name("hub_config.py"))],
+        PYTHONPATH=install_application("jupyterhub"),
+        SSL_CERT_FILE=sandbox.ca_file,
     )

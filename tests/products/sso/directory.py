@@ -16,5 +16,10 @@ REDIRECT_URIS = {
     "git": "https://git.example.test/user/oauth2/sso/callback",
     "wiki": "https://wiki.example.test/callback",
     "registry": "https://registry.example.test/zot/auth/callback/oidc",
+    "hub": "https://hub.example.test/hub/oauth_callback",
 }
-LOGOUT_URIS = ["https://wiki.example.test/goodbye/", "https://registry.example.test/"]
+LOGOUT_URIS = [
+    "https://wiki.example.test/goodbye/",
+    "https://registry.example.test/",
+    "https://hub.example.test/",
+]

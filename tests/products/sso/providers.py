@@ -30,7 +30,7 @@ from tests.products.sso.sandbox import Sandbox
 
 ORIGIN = "https://auth.example.test"
 KEYCLOAK_ISSUER = f"{ORIGIN}/realms/platform"
-REGISTRY_ADMINS = "registry-admins"
+REGISTRY_ADMINS, HUB_ADMINS = "registry-admins", "hub-admins"
 _PORT = 8080
 
 
@@ -44,11 +44,12 @@ def _generate_signing_keys() -> tuple[str, str]:
     )
 
 
-def start_keycloak(sandbox: Sandbox) -> str:
+def start_keycloak(sandbox: Sandbox, code_lifetime: int = 60) -> str:
     home = sandbox.folder / "keycloak"
     shutil.copytree(artifacts.install_keycloak(), home)
     (home / "data/import").mkdir(parents=True)
-    (home / "data/import/platform-realm.json").write_text(json.dumps(_build_keycloak_realm()))
+    realm = _build_keycloak_realm() | {"accessCodeLifespan": code_lifetime}
+    (home / "data/import/platform-realm.json").write_text(json.dumps(realm))
     argv = [
         *(f"{home}/bin/kc.sh", "start", "--optimized", "--import-realm", "--cache=local"),
         *(
@@ -81,12 +82,13 @@ def _build_keycloak_realm() -> dict[str, object]:
         "profile": ("usermodel-property", {"claim.name": "preferred_username", "user.attribute": "username"}),
         "email": ("usermodel-property", {"claim.name": "email", "user.attribute": "email"}),
         "groups": ("group-membership", {"claim.name": "groups", "full.path": "false"}),
+        "foreign": ("hardcoded-claim", {"claim.name": "aud", "claim.value": "another-client"}),
     }
     in_tokens = {"id.token.claim": "true", "userinfo.token.claim": "true"}
     return {
         "realm": "platform",
         "enabled": True,
-        "groups": [{"name": GROUP}, {"name": REGISTRY_ADMINS}],
+        "groups": [{"name": GROUP}, {"name": REGISTRY_ADMINS}, {"name": HUB_ADMINS}],
         "users": [
             {
                 "username": name,
@@ -121,7 +123,8 @@ def _build_keycloak_realm() -> dict[str, object]:
                 "clientId": client,
                 "secret": CLIENT_SECRET,
                 "redirectUris": [redirect_uri],
-                "defaultClientScopes": list(mappers),
+                "defaultClientScopes": SCOPES[1:],
+                "optionalClientScopes": ["foreign"],
                 "attributes": {"post.logout.redirect.uris": "##".join(LOGOUT_URIS)},
             }
             for client, redirect_uri in REDIRECT_URIS.items()

@@ -18,7 +18,7 @@ from tests.products.conftest import certificate
 from tests.products.sso import artifacts
 from tests.unit.probes.servers import Authority
 
-HOSTS = tuple(f"{name}.example.test" for name in ("auth", "git", "wiki", "files", "registry"))
+HOSTS = tuple(f"{name}.example.test" for name in ("auth", "git", "wiki", "files", "registry", "hub"))
 _STARTUP = Timeouts(within=900.0, every=0.5)
 # PID 1 exits when its input closes, so the kernel stops every server even if pytest is killed.
 _INIT_SCRIPT = 'ip link set lo up; mount --bind "$0" /etc/hosts; echo ready; cat; exit'

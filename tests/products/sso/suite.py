@@ -15,10 +15,10 @@ from typing import Any
 from clusterspec.core import paths
 from clusterspec.target.programs import conda
 from tests.apiserver import server
-from tests.products.sso.directory import PASSWORD, TOTP_SEED
+from tests.products.sso.directory import CLIENT_SECRET, PASSWORD, TOTP_SEED
 from tests.products.sso.sandbox import Sandbox
 
-_CREDENTIALS = {"PASSWORD": PASSWORD, "TOTP_SEED": TOTP_SEED}
+_CREDENTIALS = {"PASSWORD": PASSWORD, "TOTP_SEED": TOTP_SEED, "CLIENT_SECRET": CLIENT_SECRET}
 
 
 @dataclass(frozen=True)

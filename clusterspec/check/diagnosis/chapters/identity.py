@@ -24,7 +24,6 @@ from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
 from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.pki import tls
 from clusterspec.probes.pki.tls import Handshake
-from clusterspec.probes.products.catalogue import APPLICATIONS
 from clusterspec.probes.products.gitea import api as gitea
 from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
@@ -34,6 +33,7 @@ from clusterspec.probes.web.http import Response
 from clusterspec.probes.workloads import restarts
 from clusterspec.probes.workloads.restarts import Waiting
 from clusterspec.target.inventory import Identity
+from clusterspec.target.inventory.applications import get_application
 
 DISABLED = "DISABLED"
 """Keycloak's requirement value for an authentication step that is skipped."""
@@ -233,7 +233,9 @@ def _start_logins(context: Context) -> Mapping[str, Login]:
         login_session = LoginSession(
             _get_external_vantage(context), context.inventory.public_roots, timeout=_PAGE_TIMEOUT_SECONDS
         )
-        start = try_observe(lambda: APPLICATIONS[name].api.begin(login_session, parties[name]))
+        start = try_observe(
+            lambda: get_application(context.inventory, name).api.begin(login_session, parties[name])
+        )
         if not isinstance(start, Start):
             return Login(start)
         return Login(

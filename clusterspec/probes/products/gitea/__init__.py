@@ -5,8 +5,8 @@ from clusterspec.probes.products.gitea import api, audit, pages
 
 APPLICATION = Application(
     name="Gitea",
-    api=api,
-    pages=pages,
+    api=api.LOGIN,
+    pages=pages.Pages(api.ENDPOINTS),
     sign_in=SsoDefaults(
         start="/user/oauth2/{source}",
         back="/user/oauth2/{source}/callback",

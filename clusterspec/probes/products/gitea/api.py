@@ -1,10 +1,10 @@
-"""Gitea's login pages and its admin API (v1). Implements `application.LoginApi`.
+"""Gitea's login pages and its admin API (v1).
 
 The API does not accept a browser's session, so the signed-in user is read from the page of the user's settings.
 """
 
+from typing import override
 from urllib.parse import quote, urlsplit
-lazy from collections.abc import Mapping
 lazy from pathlib import Path
 
 from clusterspec.core.jsonobjects import get_mapping
@@ -17,49 +17,25 @@ from clusterspec.probes.oidc.relying_party import (
     REASON_STATE,
     Access,
     Account,
-    Party,
-    Refusal,
-    SignedIn,
-    Start,
     basic_auth_header,
     build_admin_error,
     build_response_error,
-    match_reason,
-    parse_login_start,
 )
-from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.products.endpoints import Endpoint, EndpointApi, Endpoints
 from clusterspec.probes.scripts import parse_script_options
 lazy from clusterspec.probes.cluster.kubeapi import Api
 lazy from clusterspec.probes.products.application import AdminClient
 lazy from clusterspec.probes.vantage import Vantage
 
 _SETTINGS_PATH, _LOGIN_PATH = "/user/settings", "/user/login"
-ERRORS: Mapping[str, str] = {
+_ERRORS = {
     "state token mismatch": REASON_STATE,
     "invalid_grant": REASON_CODE,
     "audience in token does not match": REASON_AUDIENCE,
 }
-
-
-def begin(walker: LoginSession, party: Party) -> Start | Page | NetworkFailure:
-    """Start an OIDC login, and return the authorization request."""
-    return parse_login_start(walker.get(party.login_start))
-
-
-def finish(walker: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """Complete the login at the callback URL. On failure, Gitea shows the error on the login page."""
-    response = walker.get(url)
-    page = walker.follow(response, lambda location: host_of(location) != host_of(url))
-    if isinstance(page, NetworkFailure):
-        return page
-    user = session(walker, host_of(url))
-    if isinstance(user, NetworkFailure):
-        return user
-    message = extract_text(page.text, "flash-error", "status-page-error", "title")
-    if user and "flash-error" not in page.text:
-        return SignedIn(user)
-    return Refusal(page.status, message, user, match_reason(message, ERRORS))
+ENDPOINTS = Endpoints("Gitea", Endpoint(_SETTINGS_PATH), is_admin=Endpoint("/-/admin", denied=(403,)))
 
 
 def session(walker: LoginSession, host: str) -> str | NetworkFailure:
@@ -107,6 +83,16 @@ def remove(administration: AdminClient, username: str) -> None:
     )
 
 
+class _Login(EndpointApi):
+    @override
+    def session(self, walker: LoginSession, host: str) -> str | NetworkFailure:
+        return session(walker, host)
+
+
+def _find_error(page: Page) -> str:
+    return extract_text(page.text, "flash-error", "status-page-error")
+
+
 def admin_groups(api: Api, namespace: str) -> tuple[str, ...]:
     """Return the admin groups that the ConfigMap "gitea" configures: `gitea admin auth … --admin-group GROUP`."""
     path = f"/api/v1/namespaces/{namespace}/configmaps/gitea"
@@ -115,3 +101,6 @@ def admin_groups(api: Api, namespace: str) -> tuple[str, ...]:
     return tuple(
         value for text in texts for name, value in parse_script_options(text) if name == "--admin-group"
     )
+
+
+LOGIN = _Login(ENDPOINTS, account, remove, _ERRORS, _find_error)

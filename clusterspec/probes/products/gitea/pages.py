@@ -9,23 +9,17 @@ lazy from playwright.sync_api import Page, Response
 
 from clusterspec.probes.browser.elements import read_visible_text
 from clusterspec.probes.browser.outcomes import Greeted, Refused, Stuck
-from clusterspec.probes.browser.session import strip_query
 from clusterspec.probes.browser.site import (
-    FORBIDDEN,
     OK,
-    Held,
     Site,
-    cookies_for,
     fetch_json,
     follow_link,
-    interpret_access_status,
     report_stuck,
-    restore_cookies,
 )
+from clusterspec.probes.products.endpoints import EndpointPages
 
 _ERROR_SELECTOR = ".flash-error, .flash-message.flash-error, .ui.negative.message"
 _USERNAME_INPUT = "input#username"
-_ADMIN_PATH = "/-/admin"
 _LOGIN_PATH = "/user/login"
 _SETTINGS_PATH = "/user/settings"
 _LOGOUT_PATH = "/user/logout"
@@ -33,84 +27,64 @@ _REDIRECT_STATUSES = frozenset({302, 303, 307})
 _READ_CSRF_SCRIPT = "() => window.config?.csrfToken ?? ''"
 
 
-def begin(page: Page, site: Site) -> Page | Stuck:
-    """Start a login by clicking "Sign In" on the front page, which may be the login page itself.
+class Pages(EndpointPages):
+    """The login starts at a link, and only a redirect to the login page means that there is no session."""
 
-    With a single login source Gitea redirects to the identity provider by itself.
-    """
-    stuck = site.front(page)
-    if not stuck and site.shows(page) and urlsplit(page.url).path != _LOGIN_PATH:
-        stuck = follow_link(page, f"a[href*='{_LOGIN_PATH}']", "to the sign-in")
-    if not stuck and site.shows(page):
-        stuck = follow_link(page, f"a[href*='{site.login_path}']", "to the identity provider")
-    return stuck or page
+    def begin(self, page: Page, site: Site) -> Page | Stuck:
+        """Start a login by clicking "Sign In" on the front page, which may be the login page itself.
 
+        With a single login source Gitea redirects to the identity provider by itself.
+        """
+        stuck = site.front(page)
+        if not stuck and site.shows(page) and urlsplit(page.url).path != _LOGIN_PATH:
+            stuck = follow_link(page, f"a[href*='{_LOGIN_PATH}']", "to the sign-in")
+        if not stuck and site.shows(page):
+            stuck = follow_link(page, f"a[href*='{site.login_path}']", "to the identity provider")
+        return stuck or page
 
-def landed(page: Page, site: Site) -> Greeted | Refused | Stuck:
-    """Return the outcome of a login after the identity provider has redirected back to Gitea."""
-    message = read_visible_text(page, _ERROR_SELECTOR)
-    no_session = report_stuck(page, "Gitea has no session for the user")
-    if not site.shows(page):
-        return no_session
-    if urlsplit(page.url).path.endswith("/user/link_account"):
-        reason = "Gitea did not create an account for the user, and asks to link an existing one."
-        message = f"{reason} {message}".strip()
-    page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
-    if page.locator(_USERNAME_INPUT).count():
-        return Greeted(page.locator(_USERNAME_INPUT).first.input_value())
-    return Refused("Gitea", message) if message else no_session
+    def landed(self, page: Page, site: Site) -> Greeted | Refused | Stuck:
+        """Return the outcome of a login after the identity provider has redirected back to Gitea."""
+        message = read_visible_text(page, _ERROR_SELECTOR)
+        no_session = report_stuck(page, "Gitea has no session for the user")
+        if not site.shows(page):
+            return no_session
+        if urlsplit(page.url).path.endswith("/user/link_account"):
+            reason = "Gitea did not create an account for the user, and asks to link an existing one."
+            message = f"{reason} {message}".strip()
+        page.goto(f"{site.url}/user/settings", wait_until="domcontentloaded")
+        if page.locator(_USERNAME_INPUT).count():
+            return Greeted(page.locator(_USERNAME_INPUT).first.input_value())
+        return Refused("Gitea", message) if message else no_session
 
+    def sign_out(self, page: Page, site: Site) -> None:
+        """End the session.
 
-def is_administrator(page: Page, site: Site) -> bool | Stuck:
-    """Return whether the user can open the site administration (AdminRequired in Gitea's services/context)."""
-    response = page.goto(f"{site.url}{_ADMIN_PATH}", wait_until="domcontentloaded")
-    status, location = _read_first_response(response)
-    if location:
-        return report_stuck(page, f"the site administration redirects to {strip_query(location)}")
-    return interpret_access_status(page, "the site administration", status, FORBIDDEN)
+        Before Gitea 1.26 this takes a POST with the CSRF token. Later versions use a GET, which may redirect to the
+        identity provider.
+        """
+        page.goto(site.url + _SETTINGS_PATH, wait_until="domcontentloaded")
+        status, _ = fetch_json(
+            page,
+            _LOGOUT_PATH,
+            method="POST",
+            headers={"X-Csrf-Token": str(page.evaluate(_READ_CSRF_SCRIPT))},
+        )
+        if status != OK:
+            page.goto(site.url + _LOGOUT_PATH, wait_until="domcontentloaded")
 
-
-def sign_out(page: Page, site: Site) -> None:
-    """End the session.
-
-    Before Gitea 1.26 this takes a POST with the CSRF token. Later versions use a GET, which may redirect to the
-    identity provider.
-    """
-    page.goto(site.url + _SETTINGS_PATH, wait_until="domcontentloaded")
-    status, _ = fetch_json(
-        page,
-        _LOGOUT_PATH,
-        method="POST",
-        headers={"X-Csrf-Token": str(page.evaluate(_READ_CSRF_SCRIPT))},
-    )
-    if status != OK:
-        page.goto(site.url + _LOGOUT_PATH, wait_until="domcontentloaded")
-
-
-def held(page: Page, site: Site) -> Held:
-    """Return the browser's session cookies for Gitea."""
-    return cookies_for(page, site)
-
-
-def signed_in(page: Page, site: Site) -> bool | Stuck:
-    """Return whether the browser has a session. Without one, the settings page redirects to the login page."""
-    status, location = _read_first_response(
-        page.goto(f"{site.url}{_SETTINGS_PATH}", wait_until="domcontentloaded")
-    )
-    if status in _REDIRECT_STATUSES and urlsplit(location).path == _LOGIN_PATH:
-        return False
-    if status == OK and page.locator(_USERNAME_INPUT).count():
-        return True
-    return report_stuck(
-        page,
-        f"the user settings page returned HTTP {status}; expected the settings or a redirect to the login page",
-    )
-
-
-def accepts(page: Page, site: Site, held: Held) -> bool | Stuck:
-    """Return whether Gitea accepts these saved session cookies."""
-    with restore_cookies(page, held):
-        return signed_in(page, site)
+    def signed_in(self, page: Page, site: Site) -> bool | Stuck:
+        """Return whether the browser has a session. Without one, the settings page redirects to the login page."""
+        status, location = _read_first_response(
+            page.goto(f"{site.url}{_SETTINGS_PATH}", wait_until="domcontentloaded")
+        )
+        if status in _REDIRECT_STATUSES and urlsplit(location).path == _LOGIN_PATH:
+            return False
+        if status == OK and page.locator(_USERNAME_INPUT).count():
+            return True
+        return report_stuck(
+            page,
+            f"the user settings page returned HTTP {status}; expected the settings or a redirect to the login page",
+        )
 
 
 def _read_first_response(response: Response | None) -> tuple[int, str]:

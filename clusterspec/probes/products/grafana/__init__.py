@@ -5,8 +5,8 @@ from clusterspec.probes.products.grafana import api, audit, pages
 
 APPLICATION = Application(
     name="Grafana",
-    api=api,
-    pages=pages,
+    api=api.LOGIN,
+    pages=pages.Pages(api.ENDPOINTS),
     sign_in=SsoDefaults(
         start="/login/generic_oauth",
         back="/login/generic_oauth",

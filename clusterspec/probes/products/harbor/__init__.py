@@ -5,8 +5,8 @@ from clusterspec.probes.products.harbor import api, audit, pages
 
 APPLICATION = Application(
     name="Harbor",
-    api=api,
-    pages=pages,
+    api=api.LOGIN,
+    pages=pages.Pages(api.ENDPOINTS),
     sign_in=SsoDefaults(
         start="/c/oidc/login",
         back="/c/oidc/callback",

@@ -1,11 +1,8 @@
 """Harbor's OIDC endpoints (`/c/oidc/`) and its API v2.0. Based on its source code; the lab does not run Harbor.
 
 A rejected callback returns JSON: {"errors": [{"code": ..., "message": ...}]}.
-
-This module implements `application.LoginApi`.
 """
 
-from collections.abc import Mapping
 from pathlib import Path
 from urllib.parse import urlencode, urlsplit
 
@@ -14,25 +11,19 @@ from clusterspec.probes.oidc.relying_party import (
     REASON_STATE,
     Access,
     Account,
-    Party,
-    Refusal,
-    SignedIn,
-    Start,
     basic_auth_header,
     build_response_error,
     extract_error_text,
-    match_reason,
     parse_json_objects,
-    parse_login_start,
-    parse_username,
 )
-from clusterspec.probes.oidc.walk import LoginSession, Page, host_of
-from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.oidc.walk import LoginSession, Page
 from clusterspec.probes.products.application import AdminClient
+from clusterspec.probes.products.endpoints import Endpoint, EndpointApi, Endpoints
 from clusterspec.probes.vantage import Vantage
 
 _API = "/api/v2.0"
-ERRORS: Mapping[str, str] = {"state mismatch": REASON_STATE, "invalid_grant": REASON_CODE}
+_ERRORS = {"state mismatch": REASON_STATE, "invalid_grant": REASON_CODE}
+ENDPOINTS = Endpoints("Harbor", Endpoint(f"{_API}/users/current", json="username", denied=(401,)))
 ONBOARDING_REQUIRED = (
     "Harbor asks the new user to choose a username instead of creating the account, "
     "because automatic onboarding (`oidc_auto_onboard`) is off"
@@ -42,32 +33,6 @@ ONBOARDING_REQUIRED = (
 def is_onboarding_url(url: str) -> bool:
     """Return whether this is the page to which Harbor sends a new user without automatic onboarding."""
     return urlsplit(url).path == "/oidc-onboard"
-
-
-def begin(walker: LoginSession, party: Party) -> Start | Page | NetworkFailure:
-    """Start an OIDC login, and return the authorization request."""
-    return parse_login_start(walker.get(party.login_start))
-
-
-def finish(walker: LoginSession, url: str) -> SignedIn | Refusal | NetworkFailure:
-    """Complete the login at the callback URL."""
-    response = walker.get(url)
-    if isinstance(response, NetworkFailure):
-        return response
-    user = session(walker, host_of(url))
-    if isinstance(user, NetworkFailure):
-        return user
-    if response.location and user:
-        return SignedIn(user)
-    message = (
-        ONBOARDING_REQUIRED if is_onboarding_url(response.location) else extract_error_text(response.json)
-    )
-    return Refusal(response.status, message, user, match_reason(message, ERRORS))
-
-
-def session(walker: LoginSession, host: str) -> str | NetworkFailure:
-    """Return the signed-in user, or "" if there is no session."""
-    return parse_username(walker.get(f"https://{host}{_API}/users/current"), "username", walker.vantage)
 
 
 def _build_user_query(username: str) -> str:
@@ -104,3 +69,10 @@ def remove(administration: AdminClient, username: str) -> None:
     for user in users:
         if user["username"] == username:
             administration.call("DELETE", f"{_API}/users/{user['user_id']}", headers=headers)
+
+
+def _find_error(page: Page) -> str:
+    return ONBOARDING_REQUIRED if is_onboarding_url(page.url) else extract_error_text(page.json)
+
+
+LOGIN = EndpointApi(ENDPOINTS, account, remove, _ERRORS, _find_error)

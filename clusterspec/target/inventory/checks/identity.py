@@ -1,6 +1,7 @@
 """Validates the inventory's OIDC identity provider and relying parties (the applications that use it)."""
 
 import difflib
+import re
 from collections.abc import Iterator, Mapping
 from urllib.parse import urlsplit
 
@@ -41,10 +42,7 @@ def _check_relying_parties(
     owners: dict[str, str] = {}
     for name, party in parties.items():
         key = f"relying_parties.{name}"
-        if name not in products.NAMES:
-            suggestions = difflib.get_close_matches(name, products.NAMES, n=1)
-            hint = f' (did you mean "{suggestions[0]}"?)' if suggestions else ""
-            yield Mistake(key, f"an unknown application{hint}", "the name of a folder in applications/")
+        yield from _check_endpoints(name, party)
         first_owner = owners.setdefault(party.client_id, key)
         if first_owner != key:
             yield Mistake(
@@ -59,6 +57,41 @@ def _check_relying_parties(
             yield Mistake(
                 f"{key}.login_start", f'"{party.login_start}"', f"a URL on {host}, the host of redirect_uri"
             )
+
+
+def _check_endpoints(name: str, party: RelyingParty) -> Iterator[Mistake]:
+    key = f"relying_parties.{name}"
+    if party.whoami is None:
+        if name not in products.NAMES:
+            suggestions = difflib.get_close_matches(name, products.NAMES, n=1)
+            hint = f' (did you mean "{suggestions[0]}"?)' if suggestions else ""
+            allowed = f"a table with whoami, or one of {', '.join(products.NAMES)}"
+            yield Mistake(key, f"an application without an adapter{hint}", allowed)
+        elif party.is_admin or party.logout or party.account or party.checks_audience:
+            yield Mistake(
+                f"{key}.whoami",
+                "nothing",
+                "a table, which is_admin, logout, account and checks_audience need",
+            )
+        return
+    if not re.fullmatch(r"[a-z][a-z0-9-]*", name):
+        yield Mistake(key, f'the name "{name}"', "a lower-case name of letters, digits and hyphens")
+    for table, counts, allowed in (
+        ("whoami", {1}, "exactly one of json, pattern, cookie"),
+        ("is_admin", {0, 1}, "at most one of json, pattern"),
+        ("logout", {0}, "none of json, pattern, cookie"),
+    ):
+        readers = [
+            field for field in ("json", "pattern", "cookie") if getattr(getattr(party, table), field, None)
+        ]
+        if len(readers) not in counts or (table, readers) == ("is_admin", ["cookie"]):
+            yield Mistake(f"{key}.{table}", " and ".join(readers) or "no way to read the username", allowed)
+    if party.whoami.pattern and not re.compile(party.whoami.pattern).groups:
+        yield Mistake(
+            f"{key}.whoami.pattern", "no group", "a regular expression with a group for the username"
+        )
+    if party.account and "{user}" not in party.account:
+        yield Mistake(f"{key}.account", f'"{party.account}"', "a path with {user}")
 
 
 def _check_sign_in(

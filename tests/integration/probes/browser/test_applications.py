@@ -94,12 +94,16 @@ def app(window: Window, replies: Replies) -> Iterator[Visitor]:
 def test_gitea_admin_status_follows_access_to_the_admin_page(
     window: Window, reply: Reply, *, said: bool
 ) -> None:
-    with app(window, {"/-/admin": reply}) as visitor:
+    replies = {"/-/admin": lambda headers: reply if headers.get("Cookie") else sent("/user/login")}
+    with app(window, replies) as visitor:
+        visitor.page.evaluate("document.cookie = 'i_like_gitea=ada'")
         assert gitea.is_administrator(visitor.page, SITE) is said
 
 
-@pytest.mark.parametrize("reply", [*map(page, BROKEN), sent("/user/login"), sent("/")])
-def test_gitea_admin_status_is_inconclusive_after_an_error_or_redirect(window: Window, reply: Reply) -> None:
+@pytest.mark.parametrize("reply", [*map(page, BROKEN), sent("/user/login"), sent("/"), page(200)])
+def test_gitea_admin_status_is_inconclusive_after_an_error_a_redirect_or_anonymous_access(
+    window: Window, reply: Reply
+) -> None:
     with app(window, {"/-/admin": reply}) as visitor:
         assert isinstance(gitea.is_administrator(visitor.page, SITE), Stuck)
 
@@ -367,7 +371,7 @@ def test_session_is_valid_on_200_invalid_on_401_and_otherwise_inconclusive(
     status: int,
     said: bool | None,  # noqa: FBT001 - what is said
 ) -> None:
-    with app(window, {path: json_reply(status, {})}) as visitor:
+    with app(window, {path: json_reply(status, {"login": "ada", "username": "ada"})}) as visitor:
         seen = APPLICATIONS[name].pages.signed_in(visitor.page, SITE)
         again = APPLICATIONS[name].pages.accepts(visitor.page, SITE, Held())
     for each in (seen, again):

@@ -112,7 +112,7 @@ def test_gitea_refusal_reason_is_read_from_the_sign_in_page(app: Callable[[Answe
     at = app(
         paths(callback=Said("", 303, "/user/login"), login=Said(said), settings=Said("", 303, "/user/login"))
     )
-    came = gitea.finish(LoginSession(at, at.roots), BACK)
+    came = APPLICATIONS["gitea"].api.finish(LoginSession(at, at.roots), BACK)
     assert came == Refusal(200, "state token mismatch", why=REASON_STATE)
 
 
@@ -128,7 +128,7 @@ def test_gitea_login_returns_the_signed_in_user(app: Callable[[Answer], Sites]) 
         )
 
     at = app(answer)
-    assert gitea.finish(LoginSession(at, at.roots), BACK) == SignedIn("anna")
+    assert APPLICATIONS["gitea"].api.finish(LoginSession(at, at.roots), BACK) == SignedIn("anna")
 
 
 def test_gitea_accounts_are_read_with_admin_credentials(app: Callable[[Answer], Sites]) -> None:
@@ -279,7 +279,7 @@ def test_harbor_refusal_reason_and_accounts_are_read(app: Callable[[Answer], Sit
             users=Said(recorded["administrator: /api/v2.0/users"].text),
         )
     )
-    assert harbor.finish(LoginSession(at, at.roots), BACK) == Refusal(
+    assert APPLICATIONS["harbor"].api.finish(LoginSession(at, at.roots), BACK) == Refusal(
         400, "BAD_REQUEST State mismatch", why=REASON_STATE
     )
     assert harbor.account(at, HOST, "anna", ADMIN, at.roots) == Account(
@@ -305,7 +305,9 @@ def test_grafana_refusal_reason_and_accounts_are_read(app: Callable[[Answer], Si
 
     at = app(answer)
     expected = Account("anna", "a@example.org", administrator=True, source="Generic OAuth")
-    assert grafana.finish(LoginSession(at, at.roots), BACK) == Refusal(200, why, why=REASON_STATE)
+    assert APPLICATIONS["grafana"].api.finish(LoginSession(at, at.roots), BACK) == Refusal(
+        200, why, why=REASON_STATE
+    )
     assert grafana.account(at, HOST, "anna", ADMIN, at.roots) == expected
     assert grafana.account(at, HOST, "unknown", ADMIN, at.roots) is None
 

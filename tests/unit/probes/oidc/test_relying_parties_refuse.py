@@ -133,7 +133,7 @@ def test_every_reason_that_a_feature_names_is_recognised() -> None:
 def test_session_user_is_empty_if_the_application_denies_the_session(
     app: Callable[[Answer], Sites], name: str
 ) -> None:
-    no_session = Said('{"errors": ["permission denied"]}', 403)
+    no_session = Said('{"errors": ["permission denied"]}', 403 if name == "vault" else 401)
     at = app(lambda asked: Said("", 303, "/user/login") if "settings" in asked.url else no_session)
     assert APPLICATIONS[name].api.session(LoginSession(at, at.roots), HOST) == ""
 

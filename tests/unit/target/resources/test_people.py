@@ -189,7 +189,10 @@ def test_only_users_of_dead_runs_are_swept_with_their_accounts(
 def parties(**claims: str) -> Any:
     planned = {
         name: SimpleNamespace(
-            username_claim=claim, login_start=f"https://{name}.example.org/login", administrator=None
+            username_claim=claim,
+            login_start=f"https://{name}.example.org/login",
+            administrator=None,
+            whoami=None,
         )
         for name, claim in claims.items()
     }
