@@ -76,6 +76,8 @@ class RunController:
         self.built = False
         self.looks_ahead = False
         """Whether the otherwise idle controller still has to prefetch evidence about the injected faults."""
+        self.before_faults: set[str] = set()
+        """The scenarios that run before the faults are injected; empty once they are."""
         self.building = 0.0
         """Duration of the build before the first scenario, in seconds."""
         self.terminal: Terminal | None = None
@@ -131,6 +133,7 @@ class RunController:
 
     def _prepare(self, selected: tuple[SelectedScenario, ...]) -> None:
         faults.check(self.config)
+        self.before_faults = _list_rebuilding_before_faults(self.config, selected)
         needs_target = any(entry.uses_target for entry in selected)
         attaches = needs_target and not target.is_lab(self.config)
         failure = target.check(self.config, selected) if needs_target and not attaches else ""
@@ -163,7 +166,7 @@ class RunController:
         config = self.config
         self.recording.record_target(target.get_target(config), target.provider_of(config).stand_ins())
         may_write, is_check = options.may_write(config), check_mode.is_check(config)
-        if may_write and not is_check:  # a check does not even revert faults
+        if may_write and not (is_check or self.before_faults):  # a check does not even revert faults
             self.cleanup.enter_context(faults.inject_run_faults(config))
         self.looks_ahead = bool(options.get_settings(config).faults) and durations.get_concurrency(config) > 1
         if may_write and not (self.built or self.recording.only_reads):
@@ -240,6 +243,10 @@ class RunController:
 
     def pytest_runtest_logstart(self, nodeid: str) -> None:
         """Record that a scenario has started."""
+        if self.before_faults and nodeid not in self.before_faults:
+            self.before_faults = set()
+            with contextlib.suppress(NotRun):  # the scenario reports that there is no cluster
+                self.cleanup.enter_context(faults.inject_run_faults(self.config))
         self.recording.record_start(nodeid)
         if self.looks_ahead:
             self.looks_ahead = False
@@ -377,6 +384,19 @@ class RunController:
 
     def _get_report_path(self) -> str:
         return _shorten_path(options.get_settings(self.config).out / PAGE, self.config.invocation_params.dir)
+
+
+def _list_rebuilding_before_faults(config: pytest.Config, selected: tuple[SelectedScenario, ...]) -> set[str]:
+    """Return the node ids of the bootstrap scenarios, if they would destroy the run's faults with the cluster."""
+    if not options.get_settings(config).faults or not any(
+        "destroys" in entry.scenario.tags for entry in selected
+    ):
+        return set()
+    if config.pluginmanager.hasplugin("dsession"):
+        raise pytest.UsageError(
+            "--fault is injected after the rebuild, which needs one process: leave out -n"
+        )
+    return {entry.scenario.node for entry in selected if entry.phase in {"decision", "bootstrap"}}
 
 
 def _list_unsupported(config: pytest.Config, selected: tuple[SelectedScenario, ...]) -> list[str]:

@@ -183,7 +183,7 @@ def pytest_addoption(parser: pytest.Parser) -> None:
         action="append",
         default=[],
         metavar="NAME",
-        help="inject this fault for the whole run (repeatable)",
+        help="inject this fault for the whole run, or after its rebuild (repeatable)",
     )
     group.addoption(
         "--lab-name",

@@ -2,7 +2,7 @@
 
 import pytest
 
-from tests.collection.conftest import STEPS
+from tests.collection.conftest import STEPS, checkout
 from tests.collection.test_runs import EXISTING, HOT, profile
 
 REBUILD = STEPS.replace("def hot(kettle)", "def hot(provider, target, monkeypatch)").replace(
@@ -67,3 +67,16 @@ def test_scenarios_after_a_failed_phase_are_not_run_and_name_it(suite, workers):
         "not-run",
         "the bootstrap is blocked at the phase “etcd”",
     )
+
+
+def test_a_fault_is_injected_after_the_rebuild(suite):
+    checkout(suite.root, "tests.collection.fake_fault")
+    is_warm = "import os; assert kettle and not os.path.exists('cold')"
+    suite.add("a/accepted", profile("conformance @acceptance", "Accepted"), STEPS.replace(HOT, is_warm))
+    suite.add("b/rebuild", profile("bootstrap @destroys", "Rebuilt"), STEPS.replace(HOT, is_warm))
+    suite.run_alone("-m", "bootstrap", "--fault=kettle_cold")
+    assert (suite.verdicts(), (suite.root / "cold").exists()) == (
+        {"Rebuilt": "pass", "Accepted": "fail"},
+        False,
+    )
+    assert "leave out -n" in suite.run_alone("-m", "bootstrap", "--fault=kettle_cold", "-n", "2").stderr.str()

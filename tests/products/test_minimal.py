@@ -22,6 +22,7 @@ def test_bootstrap_profile_destroys_and_rebuilds_the_minimal_lab(inventory):
     outcome = LAB.specification("bootstrap", "-m", "bootstrap", inventory=inventory)
     assert (outcome.code, red(outcome)) == (0, {}), outcome.end
     assert outcome.verdicts["destroy-leaves-no-trace"] == outcome.verdicts[BOOTSTRAP] == "pass"
+    assert outcome.verdicts[AXFR] == outcome.verdicts[SSO] == "pass"
 
 
 @pytest.mark.parametrize(
