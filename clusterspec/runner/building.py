@@ -137,7 +137,10 @@ class RecordingProvider:
             yield
         except Exception:
             if not getattr(provider, "has_settled", False):
-                failed = (phase.unit for phase in collector.phases if phase.outcome is Outcome.FAILED)
+                # A phase ends after the resources that have failed in it.
+                failed = (
+                    phase.unit for phase in reversed(collector.phases) if phase.outcome is Outcome.FAILED
+                )
                 shared_state.add_record(_FAILED_PHASES, {"phase": next(failed, collector.build)})
             raise
         finally:

@@ -246,7 +246,7 @@ def test_a_failed_build_of_a_destroyed_cluster_names_its_phase(shell, owner):
     shell.destroy_by_hand()
     owner.edit('["./bootstrap.sh"]', '["false"]')
     result = shell.pytest(shell.pytest().plan).has(
-        1, "blocked at the phase “procedure”", "exited with status 1"
+        1, "blocked at the phase “procedure”", "exited with status 1", "red: 0 of 3"
     )
     assert result.verdicts == dict.fromkeys((BUILD, *OWN), "not-run")
 

@@ -357,7 +357,9 @@ def _decide_run_verdict(
     run: Run, counts: Mapping[Verdict, int], run_reasons: Sequence[str], pin_mismatches: Sequence[str]
 ) -> Verdict:
     is_reliable = run.is_complete and not run.doubts
-    if counts[Verdict.FAIL] or (pin_mismatches and is_reliable):
+    # A lab that does not come up may be this machine's fault, but a user's failed build is the result of the test.
+    is_unbuilt = run.provider == "existing" and any(phase.outcome == "failed" for phase in run.phases)
+    if counts[Verdict.FAIL] or ((pin_mismatches or is_unbuilt) and is_reliable):
         return Verdict.FAIL
     if counts[Verdict.UNKNOWN]:
         return Verdict.UNKNOWN
