@@ -114,7 +114,7 @@ def propose_plan(site: RebuildContext, identity: str, obstacles: ObstacleFinder 
 def propose_build(site: RebuildContext, obstacles: ObstacleFinder | None = None) -> RebuildPlan:
     """Save the plan for a cluster whose ephemeral layers are already empty. It runs no Terraform command."""
     journal = Journal.new(site.name)
-    content = {
+    content: dict[str, Any] = {
         **_describe_build(site, site.inventory.cluster.identity, site.verify_persistent_layers(), obstacles),
         "layers": {
             layer.name: {"state": layer.state().digest, "plan": "", "deletes": [], "uncovered": []}
