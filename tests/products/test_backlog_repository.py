@@ -72,6 +72,7 @@ class Owner:
                 "kubeconfig": "kubeconfig",
                 "identity": identity,
                 "built": ["planned"],
+                "roadmap": "platform",
             },
             "credentials": {"kubeconfig": {"file": str(self.server.kubeconfig)}},
             "repository": {"path": "platform", **self.commands},
