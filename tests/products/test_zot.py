@@ -24,6 +24,10 @@ def suite(tmp_path_factory: pytest.TempPathFactory) -> Iterator[Suite]:
         with create_suite(
             sandbox, *inventory_parts, entry_module="tests.products.sso.zot_as_harbor"
         ) as created_suite:
+            inventory = created_suite.folder / "inventory.toml"
+            inventory.write_text(
+                inventory.read_text().replace("[cluster]\n", '[cluster]\nroadmap = "platform"\n')
+            )
             yield created_suite
 
 
@@ -42,6 +46,10 @@ def test_registry_scenarios_pass_and_report_the_substitute(suite: Suite) -> None
     assert ("zot", "Harbor", "product") in [
         (substitute["name"], substitute["stands_for"], substitute["kind"]) for substitute in substitutes
     ]
+    lines = json.loads((run_folder / "results.json").read_text())["roadmap"]["lines"]
+    assert {line["text"]: line["tested_against"] for line in lines if line["state"] == "holds"}[
+        "Users sign in to Harbor with a browser"
+    ] == "another real product"
 
 
 def test_a_wrong_groups_claim_and_an_ineffective_logout_are_detected(suite: Suite) -> None:

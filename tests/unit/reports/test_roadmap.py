@@ -256,6 +256,18 @@ def test_an_application_line_is_not_met_if_its_health_or_login_scenario_fails(na
     assert not {text.split()[0] for text in found if " responds " in text} & ARR
 
 
+def test_a_build_of_a_destroyed_cluster_decides_all_next_steps(named):
+    """`-m bootstrap` then leaves out the destroy scenarios, and on a real cluster those that need the lab."""
+    selected = (
+        scenario(str(name), id=str(name))
+        for name, tags in named.items()
+        if {"bootstrap", "acceptance"} & tags
+        and not {"destroys", "requires:units", "requires:throwaway"} & tags
+    )
+    made = run(*selected, roadmap=resolve_selectors(roadmap.read(roadmap.BUILTIN_ROADMAP), named))
+    assert "Next steps: done." in results.describe_next_steps(made, evaluate_run(made))
+
+
 def test_a_passing_login_scenario_alone_meets_no_roadmap_line(named):
     def verdict_of(name, _):
         return Verdict.PASS if name.id == "planned-service-login" else Verdict.FAIL
