@@ -72,7 +72,6 @@ class Owner:
                 "kubeconfig": "kubeconfig",
                 "identity": identity,
                 "built": ["planned"],
-                "roadmap": "platform",
             },
             "credentials": {"kubeconfig": {"file": str(self.server.kubeconfig)}},
             "repository": {"path": "platform", **self.commands},
