@@ -378,12 +378,17 @@ def get_inventory(config: pytest.Config) -> ParsedInventory:
     if INVENTORY not in config.stash:
         run_settings = get_settings(config)
         try:
-            destroyed = not has_old_cluster(config)
+            # Repository checks read only files, so the cluster's kubeconfig need not exist.
+            destroyed = config.option.markexpr == "decision" or not has_old_cluster(config)
             loaded = (
                 load(run_settings.inventory, destroyed=destroyed)
                 if run_settings.is_controller
                 # By now the controller may have destroyed the cluster, and with it the kubeconfig.
-                else load(run_settings.inventory, destroyed=bool(run_settings.rebuild), note=lambda _: None)
+                else load(
+                    run_settings.inventory,
+                    destroyed=destroyed or bool(run_settings.rebuild),
+                    note=lambda _: None,
+                )
             )
         except InventoryErrors as error:
             raise pytest.UsageError(str(error)) from None

@@ -119,3 +119,37 @@ def test_invalid_repository_or_waivers_option_is_a_usage_error(
     result = decisions.run("-m", "decision", *options)
     assert result.ret == pytest.ExitCode.USAGE_ERROR
     result.stderr.fnmatch_lines([f"ERROR: {said}"])
+
+
+PLATFORM_RULE = """\
+@decision
+Feature: Storage
+  When this fails, the nodes run out of CPU.
+
+  @id:no-rook
+  Scenario: Rook is not used
+    Then the repository installs none of Longhorn V2, OpenEBS LocalPV and Rook-Ceph
+"""
+
+
+@pytest.mark.parametrize(
+    ("conventions", "settings", "verdict"),
+    [
+        ("true", "", "pass"),
+        ("true", 'disable = ["no-rejected-storage"]', "unsupported"),
+        ("false", "", "unsupported"),
+    ],
+)
+def test_conventions_enable_the_platform_rules_without_a_cluster(
+    suite: Suite, conventions: str, settings: str, verdict: str
+) -> None:
+    suite.add(
+        "water/rook", PLATFORM_RULE, 'from pytest_bdd import scenarios\n\nscenarios("water/rook.feature")\n'
+    )
+    write(suite.root / "owners", FILES | {"clusterspec-decisions.toml": settings})
+    (suite.root / "mine.toml").write_text(
+        f'schema = 1\n[cluster]\nname = "home"\nconventions = {conventions}\nkubeconfig = "it"\n'
+        '[credentials.it]\nfile = "destroyed"\n[repository]\npath = "owners"\n'
+    )
+    result = suite.run("-m", "decision", "--inventory=mine.toml")
+    assert suite.verdicts() == {"Rook is not used": verdict}, result.stdout.str() + result.stderr.str()

@@ -22,7 +22,7 @@ lazy from clusterspec.cli.discovery.draft import DiscoverySources, Draft, build_
 lazy from clusterspec.cli.discovery.feature_drafts import FeatureDrafts, draft_features
 lazy from clusterspec.cli.discovery.known import DiscoveredCluster
 lazy from clusterspec.cli.discovery.published_apps import KINDS, AppVisitor, list_apps
-lazy from clusterspec.cli.workflows import application_suite
+lazy from clusterspec.cli.workflows import application_suite, reference_platform
 lazy from clusterspec.core import text
 lazy from clusterspec.nightly.preflight import additions
 lazy from clusterspec.probes.cluster.kubeapi import Api
@@ -39,9 +39,10 @@ lazy from clusterspec.target.private_ca import trust_ca
 TEMPLATES = paths.PACKAGE / "cli" / "templates"
 _GITIGNORE = ".gitignore"
 _RUNS = "reports/out/"
-_CLUSTER_OPTIONS = ("kubeconfig", "context", "repository", "talosconfig", "ssh")
+_CLUSTER_OPTIONS = ("kubeconfig", "context", "repository", "talosconfig", "ssh", "reference_platform")
 _HOST_AND_PORT = re.compile(r"[\w.-]+:\d+(/.*)?")
 _OTHER_FOLDER = "choose another folder: clusterspec init FOLDER"
+_EMPTY_INVENTORY = "# Once the cluster responds, `clusterspec init` completes this file.\nschema = 1\n"
 SCAFFOLD_FILES = {
     "conftest.py": "conftest.py.txt",
     "features/example.feature": "example.feature.txt",
@@ -61,6 +62,7 @@ def add(commands: parsing.Commands) -> None:
         *("--kubeconfig", "--context"),
         more="Changes nothing in the cluster, reads no Secret values, and overwrites no file.\n"
         "If the inventory already exists, missing keys are added; its values and comments are kept.\n"
+        "Without a cluster, the inventory stays empty; run the command again once the cluster responds.\n"
         "With --repository, it also drafts [throwaway], for which no cluster is needed.\n"
         "With a URL, it needs no kubeconfig: clusterspec init https://wiki.example.org",
     )
@@ -90,6 +92,12 @@ def add(commands: parsing.Commands) -> None:
         help="with a URL: the certificate of a private CA",
     )
     add_sources(parser)
+    parser.add_argument(
+        "--reference-platform",
+        type=parsing.parse_path,
+        metavar="FOLDER",
+        help="write the reference platform's inventory for this checkout of its repository, without a cluster",
+    )
 
 
 def add_sources(parser: argparse.ArgumentParser) -> None:
@@ -120,6 +128,8 @@ def _run_init(args: argparse.Namespace) -> CommandResult:
     file: Path = args.inventory or folder / suites.INVENTORY
     if args.url:
         return _init_application(args, file)
+    if args.reference_platform:
+        return _init_reference_platform(args, file)
     if suites.lacks_cluster(file) and not args.print:
         raise Failure(f"{file} describes an application without a cluster\n  to do: {_OTHER_FOLDER}")
     return _print_inventory(args, file) if args.print else _write_suite(args, folder, file)
@@ -212,13 +222,34 @@ def _init_application(args: argparse.Namespace, file: Path) -> CommandResult:
         return CommandResult(draft.inventory, {"inventory": draft.inventory, "missing": ()})
     scaffold = {path: text for path, text in contents.items() if path.stem != "example"}
     contents = {file: draft.inventory, feature: draft.feature, **scaffold}
+    return _create_suite(folder, contents, draft.notes, ["run", *_list_run_options(folder, file)])
+
+
+def _init_reference_platform(args: argparse.Namespace, file: Path) -> CommandResult:
+    if _names_cluster(args) or args.repository:
+        raise Failure("--reference-platform discovers nothing, so it cannot be combined with another source")
+    checkout: Path = args.reference_platform
+    contents = reference_platform.build_files(checkout, file)
+    if args.print:
+        return CommandResult(contents[file], {"inventory": contents[file], "missing": ()})
+    if _exists(file):
+        raise Failure(f"{file} already exists\n  to do: remove it, or {_OTHER_FOLDER}")
+    contents |= _load_suite_templates(args.folder)
+    command = ["decisions", str(checkout), f"--inventory={file}"]
+    return _create_suite(args.folder, contents, reference_platform.list_notes(checkout), command)
+
+
+def _create_suite(
+    folder: Path, contents: dict[Path, str], notes: list[str], command: list[str]
+) -> CommandResult:
+    """Write the files that do not exist, and suggest the next clusterspec command."""
     written = [path for path, text in contents.items() if _create_file(path, text)]
-    lines = [f"{'wrote' if path in written else 'kept '}  {path}" for path in contents] + draft.notes
+    lines = [f"{'wrote' if path in written else 'kept '}  {path}" for path in contents] + notes
     if not suites.is_own(folder):
         lines.append(f'to do: add pytest_plugins = ["{suites.PLUGIN}"] to {folder / "conftest.py"}')
-    lines.append(f"next: {shlex.join(['clusterspec', 'run', *_list_run_options(folder, file)])}")
+    lines.append(f"next: {shlex.join(['clusterspec', *command])}")
     kept = [path for path in contents if path not in written]
-    return CommandResult("\n".join(lines), {"written": written, "kept": kept, "feature_notes": draft.notes})
+    return CommandResult("\n".join(lines), {"written": written, "kept": kept, "feature_notes": notes})
 
 
 def _list_run_options(folder: Path, file: Path) -> list[str]:
@@ -255,7 +286,12 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
         notes += throwaway_notes
         updated = [file] if draft or throwaway_notes else []
     if not _exists(file):
-        draft, text, notes = _draft_new_inventory(args, file)
+        try:
+            draft, text, notes = _draft_new_inventory(args, file)
+        except (UserError, CannotObserve) as error:
+            if args.repository or _names_cluster(args) or isinstance(error, Refusal):
+                raise
+            return _write_empty_suite(args, file, contents, error)
     has_no_cluster = is_repository_only and draft is None
     command = throwaway_draft.take_command(notes) if has_no_cluster else []
     contents = {file: text, **contents}
@@ -292,6 +328,20 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
     data["feature_notes"] = features.notes
     data["unsupported"] = draft.unsupported if draft else ()
     return CommandResult("\n".join(lines), data, _get_exit_status(draft))
+
+
+def _write_empty_suite(
+    args: argparse.Namespace, file: Path, templates: dict[Path, str], error: Exception
+) -> CommandResult:
+    """Write a suite whose inventory a later `init` completes. A kubeconfig that does not work makes it unknown."""
+    notes = [f"nothing was discovered, so the inventory has no nodes, services or credentials: {error}"]
+    again = ["init", str(args.folder), *([f"--inventory={file}"] if args.inventory else [])]
+    result = _create_suite(args.folder, {file: _EMPTY_INVENTORY, **templates}, notes, again)
+    try:
+        kubeconfig.find_files()
+    except UserError:
+        return result
+    return replace(result, status=Status.UNKNOWN)
 
 
 def _names_cluster(args: argparse.Namespace) -> bool:

@@ -9,9 +9,11 @@ import pytest
 
 from clusterspec.cli import main, parser
 from clusterspec.cli.commands import lab_run, report, run
-from clusterspec.core import paths
+from clusterspec.cli.discovery import completion
+from clusterspec.core import paths, suites
 from clusterspec.reports import rbac
 from clusterspec.reports.record.model import Verdict
+from clusterspec.target.inventory import load
 from tests.unit.reports import made
 from tests.unit.target.kubeconfig_files import written
 
@@ -78,9 +80,28 @@ def test_user_scenarios_can_be_explained(ask):
     assert [each["id"] for each in ask("explain wiki")["scenarios"]] == ["wiki-runs"]
 
 
-def test_init_writes_nothing_without_a_cluster(ask, silent, tmp_path):
+@pytest.mark.parametrize(
+    ("is_stale", "status", "cause"), [(False, 0, "no kubeconfig"), (True, 2, "127.0.0.1")]
+)
+def test_init_without_a_cluster_writes_a_suite_and_says_what_is_missing(
+    ask, silent, monkeypatch, is_stale, status, cause
+):
+    if is_stale:
+        monkeypatch.setenv("KUBECONFIG", str(silent))
+    found = ask("init new")
+    (note,) = found["feature_notes"]
+    assert (found["exit_status"], note.startswith("nothing was discovered"), cause in note) == (
+        status,
+        True,
+        True,
+    )
+    assert suites.is_own(Path("new"))
+    assert completion.is_incomplete(load(Path("new/inventory.toml")))
+
+
+def test_init_writes_nothing_for_wrong_arguments(ask, silent, tmp_path):
     before = set(tmp_path.rglob("*"))
-    assert ask("init new")["exit_status"] == 4
+    assert ask("init new --print")["exit_status"] == 4
     assert ask(f"init new --kubeconfig='{silent}'")["exit_status"] == 2
     assert "checkout" in ask(f"init '{paths.ROOT}'")["error"]
     assert "is not a folder" in ask(f"init '{silent}'")["error"]

@@ -90,6 +90,15 @@ def test_every_command_line_in_the_manual_parses():
     assert [f"{page}: {command}" for page, text in TEXTS.items() for command in wrong_commands(text)] == []
 
 
+def test_a_path_option_of_pytest_has_an_equals_sign():
+    """pytest takes a separate path for the tests' folder, and then finds neither the plugin nor its options."""
+    separate = re.compile(
+        r"\bpytest\b[^`\n]* --(?:repository|inventory|suite|waivers|kubeconfig|run-dir) [^-]"
+    )
+    assert separate.search("pytest -m bootstrap --repository ~/cluster")
+    assert [f"{page}: {line}" for page, text in TEXTS.items() for line in separate.findall(text)] == []
+
+
 def test_invalid_command_is_detected_in_inline_code_and_code_blocks():
     page = (
         "Run `clusterspec examine`, `make tset`, `make test` or `clusterspec without`.\n"
