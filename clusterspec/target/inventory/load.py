@@ -93,7 +93,7 @@ def enables_conventions(path: Path) -> bool:
     """Return whether a file describes the reference platform, whatever its other keys say. Raises InventoryErrors."""
     document = _read_toml(path)
     _refuse_newer(document, path)
-    deciding_keys = {
+    deciding_keys: dict[str, object] = {
         section: {key: table[key]}
         for section, key in (("cluster", "conventions"), ("node", "services"))
         if key in (table := mapping_or_empty(document, section))
