@@ -225,7 +225,7 @@ def test_placeholder_in_a_needs_tag_is_replaced_by_the_row_value() -> None:
         ("workers=two", "workers= is followed by a number from 1 to 1000"),
         ("workers", "workers= is followed by a number"),
         ("workers=0", "a number from 1"),
-        ("application=<nothing>", "application= is followed by one of gitea"),
+        ("application=<nothing>", "application= is followed by one of the names in [relying_parties]"),
         ("dns.refresh.soon", "dns.refresh has no such key"),
         ("services.", "services has no such key"),
         ("dns=1", "did you mean @needs:dns?"),

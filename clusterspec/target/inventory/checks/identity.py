@@ -8,7 +8,7 @@ from urllib.parse import urlsplit
 from clusterspec.probes import products
 from clusterspec.target.inventory.cluster import Cluster
 from clusterspec.target.inventory.mistake import Check, Mistake
-from clusterspec.target.inventory.services import Credential, Identity, RelyingParty, Service
+from clusterspec.target.inventory.services import Credential, EndpointSpec, Identity, RelyingParty, Service
 from clusterspec.target.inventory.signin import TEST_ACCOUNT, SignIn, provider_of
 from clusterspec.target.inventory.users import User
 
@@ -86,12 +86,20 @@ def _check_endpoints(name: str, party: RelyingParty) -> Iterator[Mistake]:
         ]
         if len(readers) not in counts or (table, readers) == ("is_admin", ["cookie"]):
             yield Mistake(f"{key}.{table}", " and ".join(readers) or "no way to read the username", allowed)
+        yield from _check_headers(f"{key}.{table}", getattr(party, table))
     if party.whoami.pattern and not re.compile(party.whoami.pattern).groups:
         yield Mistake(
             f"{key}.whoami.pattern", "no group", "a regular expression with a group for the username"
         )
     if party.account and "{user}" not in party.account:
         yield Mistake(f"{key}.account", f'"{party.account}"', "a path with {user}")
+
+
+def _check_headers(key: str, endpoint: EndpointSpec | None) -> Iterator[Mistake]:
+    """Refuse a fixed credential: it would reach the reports, and belongs to another user than the one under test."""
+    for header in endpoint.headers if endpoint else ():
+        if re.match(r"(?i)(authorization|cookie):", header) and "{cookie." not in header:
+            yield Mistake(f"{key}.headers", "a fixed credential (not shown)", "a value with {cookie.NAME}")
 
 
 def _check_sign_in(

@@ -77,6 +77,7 @@ def test_only_an_account_lookup_needs_the_administrator(tmp_path: Path) -> None:
         ("wiki", 'whoami = { path = "/me", json = "name", denied = [502] }', "from 300 to 499"),
         ("wiki", 'whoami = { path = "/me", json = "name", headers = ["Accept"] }', "Name: value"),
         ("wiki", WHOAMI + 'is_admin = { path = "/me", cookie = "admin" }', "at most one of json, pattern"),
+        ("wiki", WHOAMI + 'logout = { path = "/", headers = ["Authorization: Basic YTpi"] }', "(not shown)"),
         ("wiki", WHOAMI + 'account = "/users"', "a path with {user}"),
     ],
 )
