@@ -19,6 +19,7 @@ from threading import Thread
 import pytest
 import tomli_w
 
+from clusterspec.cli.output import Status
 from clusterspec.lab import network
 from clusterspec.lab.provider import NAME_VARIABLE, LabProvider
 from clusterspec.target.inventory import load
@@ -54,6 +55,7 @@ def destroyed(monkeypatch):
     provider = LabProvider(load(labs.INVENTORY), ProviderOptions())
     provider.check()
     provider.destroy()
+    network.NETNS.mkdir(exist_ok=True)  # `rebuild.residue` searches it
     try:
         with provider.open_rehearsal() as rehearsal:
             shell = rehearsal.shell
@@ -134,10 +136,12 @@ def test_the_guide_leads_from_a_destroyed_cluster_to_nightly_runs(destroyed, pho
     terminal.type("clusterspec init")
     inventory.write_text(tomli_w.dumps(describe(destroyed)))
     terminal.type("cd")
-    terminal.type("clusterspec decisions")
+    # Unlike the owner's repository, that of a lab that was never built lacks the files that Flux commits.
+    findings = terminal.type("clusterspec decisions", Status.UNKNOWN)
+    assert ("k8s/flux-system does not exist" in findings, "\n0 violations" in findings) == (True, True)
 
     plan = terminal.type("pytest", pytest.ExitCode.USAGE_ERROR)
-    assert ("nothing is deleted" in plan, network.list_netns(lab.name)) == (True, []), plan
+    assert ("nothing is deleted" in plan, network.list_netns(lab.name)) == (True, ()), plan
     placeholders["HASH"] = re.findall(r"--confirm-plan=([0-9a-f]{64})", plan)[-1]
     terminal.type("pytest")
     assert {name: terminal.verdicts.get(name) for name in ACCEPTED} == dict.fromkeys(ACCEPTED, "pass")
