@@ -19,10 +19,11 @@ from clusterspec.journeys.subjects import blaming_last_poll, first_mismatch_ref,
 from clusterspec.journeys.wiring import GetPodVantage, ListNodeServices, OnNode, Scratch, Wait
 from clusterspec.probes import kubernetes
 from clusterspec.probes.kubernetes import Api, Pod
-from clusterspec.probes.nodes import node
-from clusterspec.probes.nodes.node import ClockOffset, Interface
+from clusterspec.probes.nodes import hosts, node
+from clusterspec.probes.nodes.node import ClockOffset
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import map_concurrently
 from clusterspec.target.inventory import Inventory
 
 scenarios("nodes/kernel.feature")
@@ -102,8 +103,10 @@ def first_runs(
 
 def _require_value(pods: Mapping[str, Pod], in_pod: GetPodVantage, sysctl: str, value: str) -> None:
     """Assert that the sysctl has this value inside each pod."""
-    command = ["cat", f"/proc/sys/{sysctl.replace('.', '/')}"]
-    values = {name: in_pod(pod.namespace, pod.name).run(command).stdout.strip() for name, pod in pods.items()}
+    values = {
+        name: node.read_sysctl(hosts.shell_host(in_pod(pod.namespace, pod.name)), sysctl)
+        for name, pod in pods.items()
+    }
     expected = dict.fromkeys(pods, value)
     with blaming(SYSCTLS_DIFFER, first_mismatch_ref("Node", values, expected)):
         assert values == expected, describe_mismatch(
@@ -236,24 +239,10 @@ def one_address_a_node(inventory: Inventory, on_node: OnNode, record: Recorder) 
 
 
 def _read_node_addresses(inventory: Inventory, on_node: OnNode) -> dict[str, tuple[str, ...]]:
-    node_interfaces = {
-        machine.name: node.list_interfaces(on_node(machine.name)) for machine in inventory.nodes
-    }
-    return {
-        name: list_addresses(interfaces, inventory.node.interface, but=str(inventory.vips.api))
-        for name, interfaces in node_interfaces.items()
-    }
-
-
-def list_addresses(interfaces: tuple[Interface, ...], name: str, *, but: str) -> tuple[str, ...]:
-    """Return one interface's IPv4 addresses, except `but`.
-
-    Other interfaces, such as lo on Talos and kube-ipvs0, legitimately have further addresses.
-    """
-    return tuple(
-        address
-        for interface in interfaces
-        if interface.name == name
-        for address in interface.ipv4
-        if address != but
+    """Read only the primary interface: others, such as lo on Talos and kube-ipvs0, may have further addresses."""
+    node_hosts = {machine.name: on_node(machine.name) for machine in inventory.nodes}
+    addresses = map_concurrently(
+        lambda name: node.read_ipv4_addresses(node_hosts[name], inventory.node.interface), node_hosts
     )
+    vip = str(inventory.vips.api)
+    return {name: tuple(address for address in found if address != vip) for name, found in addresses.items()}

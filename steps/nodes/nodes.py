@@ -42,6 +42,7 @@ from clusterspec.probes.nameservers import resolvers
 from clusterspec.probes.network.pod_ranges import read_pod_cidrs
 from clusterspec.probes.nodes import node, skew, talos
 from clusterspec.probes.outcomes import CannotObserve
+from clusterspec.probes.together import map_concurrently
 from clusterspec.probes.vantage import Vantage
 from clusterspec.target.inventory import Acme, Inventory
 from clusterspec.target.inventory.views import to_plain_inventory
@@ -152,7 +153,7 @@ def planned_cards(eventually: Wait, inventory: Inventory, on_node: OnNode, recor
             "the node's IP address from the inventory is not assigned to interface "
             f"{inventory.node.interface} on these nodes: {format_value(nodes)}"
         )
-    # The nodes are queried in sequence, so a moving VIP may appear on no node or on two.
+    # The nodes are not queried at the same instant, so a moving VIP may appear on no node or on two.
     with blaming_last_poll(
         NODE_ADDRESS_DIFFERS,
         lambda extra_addresses: _locate_stray_address(extra_addresses, str(inventory.vips.api)),
@@ -171,14 +172,10 @@ def planned_cards(eventually: Wait, inventory: Inventory, on_node: OnNode, recor
 
 def _read_interface_addresses(inventory: Inventory, on_node: OnNode) -> Mapping[str, tuple[str, ...]]:
     """Return the IPv4 addresses of each node's configured interface, or () if the interface is missing."""
-    interfaces = {machine.name: node.list_interfaces(on_node(machine.name)) for machine in inventory.nodes}
-    return {
-        name: next(
-            (interface.ipv4 for interface in node_interfaces if interface.name == inventory.node.interface),
-            (),
-        )
-        for name, node_interfaces in interfaces.items()
-    }
+    node_hosts = {machine.name: on_node(machine.name) for machine in inventory.nodes}
+    return map_concurrently(
+        lambda name: node.read_ipv4_addresses(node_hosts[name], inventory.node.interface), node_hosts
+    )
 
 
 def _find_missing_addresses(interface_addresses: Addresses, inventory: Inventory) -> list[str]:

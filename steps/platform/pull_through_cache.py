@@ -17,6 +17,7 @@ from clusterspec.journeys.wiring import GetNodeVantage, Wait
 from clusterspec.probes.nodes import mirrors
 from clusterspec.probes.nodes.mirrors import Mirror
 from clusterspec.probes.outcomes import NetworkFailure
+from clusterspec.probes.together import map_concurrently
 from clusterspec.target.inventory import Inventory
 
 scenarios("platform/pull_through_cache.feature")
@@ -38,10 +39,7 @@ def cache_has_image(eventually: Wait, cache: RegistryCache, image: Image) -> Non
 
 @then("every node has a mirror for each mirrored registry in the inventory", target_fixture="found")
 def nodes_have_mirrors(inventory: Inventory, at_node: GetNodeVantage, record: Recorder) -> Mirrors:
-    node_mirrors = record(
-        "the mirrors",
-        {node.name: mirrors.read_registry_mirrors(at_node(node.name)) for node in inventory.nodes},
-    )
+    node_mirrors = record("the mirrors", _read_mirrors(inventory, at_node))
     with blaming(
         MIRRORS_DIFFER, first_name_ref("Node", _find_nodes_without_mirrors(node_mirrors, inventory))
     ):
@@ -49,6 +47,11 @@ def nodes_have_mirrors(inventory: Inventory, at_node: GetNodeVantage, record: Re
             f"nodes lack a mirror for a registry in registry.mirrored: {format_value(nodes)}"
         )
     return node_mirrors
+
+
+def _read_mirrors(inventory: Inventory, at_node: GetNodeVantage) -> Mirrors:
+    vantages = {node.name: at_node(node.name) for node in inventory.nodes}
+    return map_concurrently(lambda name: mirrors.read_registry_mirrors(vantages[name]), vantages)
 
 
 def _find_nodes_without_mirrors(node_mirrors: Mirrors, inventory: Inventory) -> list[str]:

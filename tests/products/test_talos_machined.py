@@ -11,7 +11,8 @@ import pytest
 from clusterspec.lab import network
 from clusterspec.probes.network import namespaces
 from clusterspec.probes.nodes import talos, talos_api
-from clusterspec.probes.nodes.node import list_services, shell_host
+from clusterspec.probes.nodes.hosts import shell_host
+from clusterspec.probes.nodes.node import list_services
 from clusterspec.probes.nodes.supervised import ServiceState
 from clusterspec.probes.nodes.system import TalosSystem
 from clusterspec.probes.outcomes import CannotObserve

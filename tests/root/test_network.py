@@ -7,15 +7,16 @@ import dns.opcode
 
 from clusterspec.probes.nameservers import notify
 from clusterspec.probes.nameservers.notify import Notification
-from clusterspec.probes.nodes import node
+from clusterspec.probes.nodes import hosts, node
 from clusterspec.probes.waiting import Timeouts, eventually
 from tests.unit.probes.servers import Network
 
 
 def test_interfaces_are_parsed_from_real_iproute2_output(network: Network) -> None:
-    found = {one.name: one for one in node.list_interfaces(node.shell_host(network.client))}
+    found = {one.name: one for one in node.list_interfaces(hosts.shell_host(network.client))}
     assert found["eth0"].ipv4 == ("10.99.0.1",)
     assert found["eth0"].up
+    assert node.read_ipv4_addresses(hosts.shell_host(network.client), "eth0") == ("10.99.0.1",)
 
 
 def test_packet_capture_distinguishes_dns_notify_messages_on_a_real_network(network: Network) -> None:

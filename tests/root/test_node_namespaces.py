@@ -5,16 +5,17 @@ import sys
 
 SCRIPT = """\
 from pathlib import Path
-from clusterspec.probes.nodes.system import NodeHost, ShellSystem
+from clusterspec.probes.nodes.hosts import node_host
+from clusterspec.probes.nodes.system import ShellSystem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import ExecVantage
 
-for key in ("kernel/shmmax", "kernel/domainname", "net/core/somaxconn"):
-    Path("/proc/sys", key).write_text("1234")
+for key in ("kernel.shmmax", "kernel/domainname", "net.core.somaxconn"):
+    Path("/proc/sys", key.replace(".", "/")).write_text("1234")
     for options in ((), ("--pid", "--fork", "--mount-proc")):
         pod = ExecVantage("the pod", ("unshare", "--mount", "--ipc", "--uts", "--net", *options, "--"))
         try:
-            print(ShellSystem("worker0", NodeHost(pod)).read_sysctl(key))
+            print(ShellSystem("worker0", node_host(pod)).read_sysctl(key))
         except CannotObserve as error:
             print(error.because.rpartition("; ")[2])
 """

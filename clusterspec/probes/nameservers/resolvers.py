@@ -7,8 +7,9 @@ from ipaddress import IPv4Address, IPv4Network
 
 from clusterspec.probes.nameservers import dns
 from clusterspec.probes.nameservers.dns import Answer
-from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
+from clusterspec.probes.outcomes import NetworkFailure
 from clusterspec.probes.vantage import Vantage
+lazy from clusterspec.probes.nodes import hosts
 
 _NODE_RESOLV_CONF = "/proc/1/root/etc/resolv.conf"
 """The root of PID 1 is the node's file system."""
@@ -55,14 +56,10 @@ def resolvers(node: Vantage, name: str, upstream: Iterable[str] | None = None) -
         CannotObserve: the node has no readable resolv.conf.
 
     """
-    process = node.run(["cat", _NODE_RESOLV_CONF])
-    if process.returncode:
-        raise CannotObserve("the resolvers of the node", node.name, process.stderr.strip())
-    servers: list[str] = _SERVER.findall(process.stdout)
-    if any(map(_is_local, servers)):
-        servers += (
-            _SERVER.findall(node.run(["cat", _SYSTEMD_UPSTREAM_RESOLV_CONF]).stdout)
-            if upstream is None
-            else upstream
-        )
+    with hosts.observing("the resolvers of the node", hosts.shell_host(node)) as host:
+        servers: list[str] = _SERVER.findall(host.file(_NODE_RESOLV_CONF).content_string)
+        if any(map(_is_local, servers)):
+            if upstream is None and (file := host.file(_SYSTEMD_UPSTREAM_RESOLV_CONF)).exists:
+                upstream = _SERVER.findall(file.content_string)
+            servers += upstream or ()
     return tuple(Resolver(server, dns.query(node, server, name, "A", tcp=True)) for server in servers)

@@ -2,26 +2,16 @@
 
 import tomllib
 from dataclasses import dataclass
-from pathlib import PurePosixPath
 from typing import Any, cast
 from urllib.parse import urlsplit
 
 from clusterspec.probes.outcomes import CannotObserve
+lazy from clusterspec.probes.nodes import hosts
 lazy from clusterspec.probes.vantage import Vantage
 
-_FOLDERS = ("/etc/containerd/certs.d", "/etc/cri/conf.d/hosts")
-_FILE_SEPARATOR = "--hosts-of-a-registry--"
-# The root of PID 1 is the node's file system.
-_SCRIPT = f"""
-for folder in {" ".join(f"/proc/1/root{folder}" for folder in _FOLDERS)}; do
-  for file in "$folder"/*/hosts.toml; do
-    [ -f "$file" ] || continue
-    echo "{_FILE_SEPARATOR} $file"
-    cat "$file" || exit 1
-    echo
-  done
-done
-"""
+_NODE_ETC = "/proc/1/root/etc"
+"""The root of PID 1 is the node's file system."""
+_FOLDERS = (f"{_NODE_ETC}/containerd/certs.d", f"{_NODE_ETC}/cri/conf.d/hosts")
 
 
 @dataclass(frozen=True, slots=True)
@@ -45,29 +35,25 @@ def read_registry_mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror,
 
     `node` must run commands in the node's PID namespace. `timeout` is in seconds.
     """
-    process = node.run(["/bin/sh", "-c", _SCRIPT], timeout=timeout)
-    if process.returncode:
-        raise CannotObserve("the mirrors", node.name, str(process))
+    with hosts.observing("the mirrors", hosts.shell_host(node, timeout=timeout)) as host:
+        folders = [folder for folder in _FOLDERS if host.file(folder).is_directory]
+        if not (folders or host.file(_NODE_ETC).is_directory):
+            raise CannotObserve("the mirrors", node.name, f"the probe pod cannot read {_NODE_ETC}")
+        files = [
+            (registry, host.file(f"{folder}/{registry}/hosts.toml"))
+            for folder in folders
+            # `File.listdir` uses `ls -q`, which BusyBox lacks.
+            for registry in host.check_output("ls -1 -- %s", folder).splitlines()
+        ]
+        contents = [(registry, file.content_string) for registry, file in files if file.is_file]
     try:
-        return parse(process.stdout)
+        return tuple(parse(registry, content) for registry, content in sorted(contents))
     except ValueError as error:
         raise CannotObserve("the mirrors", node.name, str(error)) from error
 
 
-def parse(text: str) -> tuple[Mirror, ...]:
-    """Parse the output of the script. Raises ValueError for invalid TOML, and for other text."""
-    registry_mirrors: list[Mirror] = []
-    preamble, *files = text.split(f"{_FILE_SEPARATOR} ")
-    if preamble.strip():
-        raise ValueError(f"not a registry mirror configuration: {preamble[:100]!r}")
-    for section in files:
-        file, _, content = section.partition("\n")
-        registry = PurePosixPath(file).parent.name
-        registry_mirrors.append(Mirror(registry, _list_endpoints(registry, tomllib.loads(content))))
-    return tuple(sorted(registry_mirrors, key=lambda mirror: mirror.registry))
-
-
-def _list_endpoints(registry: str, hosts: dict[str, Any]) -> tuple[str, ...]:
-    """Return the hosts in the file's order, and last the server, which defaults to the registry itself."""
-    mirror_hosts = list(cast("dict[str, Any]", hosts.get("host") or {}))
-    return (*mirror_hosts, str(hosts.get("server") or f"https://{registry}"))
+def parse(registry: str, hosts_toml: str) -> Mirror:
+    """Return the hosts in the file's order, and last the server, which defaults to the registry. Raises ValueError."""
+    document = tomllib.loads(hosts_toml)
+    mirror_hosts = cast("dict[str, Any]", document.get("host") or {})
+    return Mirror(registry, (*mirror_hosts, str(document.get("server") or f"https://{registry}")))

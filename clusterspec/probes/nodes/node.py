@@ -2,32 +2,27 @@
 
 Commands run through testinfra, usually in a pod of clusterspec's probe DaemonSet. That BusyBox pod is privileged and
 shares its node's network and PID namespaces: PID 1 is the node's init process, and /proc/1/root is the node's file
-system. All testinfra modules work on these hosts.
+system. Unlike a Talos node itself, the pod has the tools for testinfra's modules.
 """
 
 import re
 import time
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, field
 from datetime import UTC, datetime
 from email.utils import parsedate_to_datetime
-from ipaddress import IPv4Interface, ip_interface
+from ipaddress import IPv4Address, IPv4Interface, ip_interface
 from pathlib import Path
 from typing import Any, Literal, NamedTuple
 
-from testinfra.backend.base import BaseBackend, CommandResult  # pyright: ignore[reportMissingTypeStubs]
 from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
 
 from clusterspec.core.jsonobjects import get_mapping
 from clusterspec.core.text import take_start
-from clusterspec.probes import framing
-from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import Api, format_api_error
-from clusterspec.probes.nodes import s6, talos
+from clusterspec.probes.nodes import hosts, s6, talos
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure
-from clusterspec.probes.vantage import Vantage
 
-_END_MARKER = "--end-of-probe--"
 _LINK = re.compile(r"^\d+: ([^:@]+)(?:@[^:]*)?: <([^>]*)> mtu (\d+)", re.MULTILINE)
 _ADDRESS = re.compile(r"^\d+: (\S+?)(?:@\S*)? +inet6? (\S+)", re.MULTILINE)
 _OK = 200
@@ -66,64 +61,25 @@ class ClockOffset:
         return f"{self.seconds:+.3f} s (± {self.uncertainty:.3f} s)"
 
 
-class _PodBackend(BaseBackend):
-    """A testinfra backend for a pod, with kubectl on a vantage point and a timeout."""
-
-    NAME = "kubectl"
-
-    def __init__(self, vantage: Vantage, prefix: tuple[str, ...], timeout: float, pod: str) -> None:
-        super().__init__(pod)
-        self._run_settings = vantage, prefix, timeout
-
-    def run(self, command: str, *args: str, **_ignored: Any) -> CommandResult:
-        vantage, prefix, timeout = self._run_settings
-        command, frame = self.get_command(command, *args), framing.Frame()
-        argv = ("/bin/sh", "-c", command)
-        process = vantage.run(frame.wrap(prefix, argv, shell_path="/bin/sh"), timeout=timeout)
-        process = frame.unwrap(replace(process, argv=(command,)), f"{self.NAME}://{self.hostname}")
-        return self.result(process.returncode, command.encode(), process.stdout, process.stderr)
+def read_ipv4_addresses(host: Host, interface: str) -> tuple[str, ...]:
+    """Return an interface's sorted IPv4 addresses, or () if it does not exist. Raises CannotObserve."""
+    with hosts.observing(f"the addresses of {interface}", host) as node:
+        if "lo" not in (names := node.interface.names()):
+            raise CannotObserve("the network interfaces", node.backend.hostname, "`ip` lists no loopback")
+        addresses = node.interface(interface, family="inet").addresses if interface in names else ()
+        return tuple(map(str, sorted(map(IPv4Address, addresses))))
 
 
-class _ShellBackend(BaseBackend):
-    """A testinfra backend for any vantage point."""
-
-    NAME = "vantage"
-
-    def __init__(self, vantage: Vantage, timeout: float) -> None:
-        super().__init__(vantage.name)
-        self._run_settings = vantage, timeout
-
-    def run(self, command: str, *args: str, **_ignored: Any) -> CommandResult:
-        vantage, timeout = self._run_settings
-        command = self.get_command(command, *args)
-        process = vantage.run(("/bin/sh", "-c", command), timeout=timeout)
-        return self.result(process.returncode, command.encode(), process.stdout, process.stderr)
-
-
-def pod_host(
-    vantage: Vantage,
-    kubeconfig: Path,
-    namespace: str,
-    pod: str,
-    *,
-    container: str | None = None,
-    kubectl: str = "kubectl",
-    timeout: float = 20.0,
-) -> Host:
-    """Return a testinfra host for the node of a probe pod. Each command may take `timeout` seconds."""
-    container_args = ("-c", container) if container else ()
-    prefix = (kubectl, f"--kubeconfig={kubeconfig}", "-n", namespace, *container_args, "exec", pod, "--")
-    rights.record_exec_permissions(namespace)
-    return _create_host(_PodBackend(vantage, prefix, timeout, pod))
-
-
-def shell_host(vantage: Vantage, *, timeout: float = 20.0) -> Host:
-    """Return a testinfra host for a vantage point with a shell. Each command may take `timeout` seconds."""
-    return _create_host(_ShellBackend(vantage, timeout))
+def read_sysctl(host: Host, key: str) -> str:
+    """Return a kernel parameter as `sysctl` prints it. Raises CannotObserve, also if it does not exist."""
+    with hosts.observing(f"the sysctl {key}", host) as machine:
+        return str(machine.sysctl(key))
 
 
 def list_interfaces(host: Host) -> tuple[Interface, ...]:
     """Return the node's network interfaces, sorted by name.
+
+    testinfra's `Interface` has no prefix lengths, and reads the MTU with `ip --json`, which BusyBox lacks.
 
     Raises:
         CannotObserve: the command failed or listed no interface, not even loopback.
@@ -144,7 +100,7 @@ def list_interfaces(host: Host) -> tuple[Interface, ...]:
         for name, flags, mtu in _LINK.findall(text)
     ]
     if not node_interfaces:
-        raise CannotObserve(what, _describe_host(host), f"`ip` lists none: {take_start(text, 100)!r}")
+        raise CannotObserve(what, host.backend.hostname, f"`ip` lists none: {take_start(text, 100)!r}")
     return tuple(sorted(node_interfaces, key=lambda interface: interface.name))
 
 
@@ -204,7 +160,7 @@ def list_services(
     """Return the services that the node's init supervises, sorted by name.
 
     Args:
-        host: for "s6" the node, by `pod_host`; for "talos" the workstation, by `shell_host`.
+        host: for "s6" the probe pod; for "talos" the workstation.
         dialect: the node's init system.
         node: for "talos": the address of the node.
         talosconfig: for "talos": the configuration of talosctl on the workstation.
@@ -223,9 +179,9 @@ def list_services(
                 _run_script(host, what, talos.build_services_command(node, talosconfig)), now
             )
         except ValueError as error:
-            raise CannotObserve(what, _describe_host(host), str(error)) from error
+            raise CannotObserve(what, host.backend.hostname, str(error)) from error
     if not node_services:
-        raise CannotObserve(what, _describe_host(host), "its init lists none")
+        raise CannotObserve(what, host.backend.hostname, "its init lists none")
     return node_services
 
 
@@ -257,31 +213,11 @@ def _v4_first(address: str) -> tuple[int, Any]:
     return parsed.version, parsed
 
 
-def _create_host(backend: BaseBackend) -> Host:
-    host = Host(backend)
-    backend.set_host(host)
-    return host
-
-
-def _describe_host(host: Host) -> str:
-    return f"{host.backend.get_connection_type()}://{host.backend.get_hostname()}"
-
-
 def _run_script(host: Host, what: str, script: str) -> str:
-    """Return the output of a script. Raises CannotObserve if it failed.
-
-    The last line proves that the script ran to its end, also on a testinfra host that the caller has created.
-    """
-    try:
-        process = host.run(f"({script}\n); code=$?; echo; echo {_END_MARKER} $code")
-    except CannotObserve as error:
-        raise CannotObserve(what, error.vantage, error.because) from error
-    text, mark, code = process.stdout.rpartition(_END_MARKER)
-    if not mark:
-        stderr = process.stderr.strip()
-        raise CannotObserve(what, _describe_host(host), stderr or f"exit code {process.rc} without output")
-    if int(code):
-        raise CannotObserve(
-            what, _describe_host(host), f"{text}{process.stderr}".strip() or f"exit code {int(code)}"
-        )
-    return text
+    """Return the output of a script for which testinfra has no module. Raises CannotObserve if it failed."""
+    with hosts.observing(what, host) as machine:
+        process = machine.run(script)
+    if process.rc:
+        reason = f"{process.stdout}{process.stderr}".strip() or f"exit code {process.rc}"
+        raise CannotObserve(what, host.backend.hostname, reason)
+    return process.stdout

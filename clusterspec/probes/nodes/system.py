@@ -1,4 +1,4 @@
-"""Read a node's files, sysctls, mounts, kernel modules and services, through testinfra or the Talos API.
+"""Read a node's files, sysctls, mounts, kernel modules and services with testinfra's modules or the Talos API.
 
 An unreachable node never looks like a missing file or service: every method raises CannotObserve instead. Errors
 never quote standard output, because a file may contain a key.
@@ -6,34 +6,19 @@ never quote standard output, because a file may contain a key.
 
 import re
 from abc import ABC, abstractmethod
+from collections.abc import Sequence
 from dataclasses import dataclass
 from pathlib import Path, PurePosixPath
-from typing import Any
 
-from testinfra.backend.base import BaseBackend, CommandResult  # pyright: ignore[reportMissingTypeStubs]
 from testinfra.host import Host  # pyright: ignore[reportMissingTypeStubs]
+from testinfra.modules.service import SystemdService  # pyright: ignore[reportMissingTypeStubs]
 
-from clusterspec.probes.nodes import node, talos_api
+from clusterspec.probes.nodes import hosts, node, talos_api
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, Vantage
 
-# Sysctls are read from the reader's UTS, IPC and network namespaces. A privileged pod with hostPID already has the
-# node's PID, cgroup, user and time namespaces. Without hostPID, PID 1 belongs to the pod and shares all of them.
-_ENTER_SCRIPT = """\
-for kind in mnt uts ipc net; do
-  [ /proc/1/ns/$kind -ef /proc/self/ns/$kind ] || exec nsenter -t 1 -m -u -i -n -- "$@"
-done
-echo >&2 "PID 1 is the probe pod's own process; set hostPID in the probe DaemonSet"; exit 1
-"""
-_ENTER_NODE = ("sh", "-c", _ENTER_SCRIPT, "sh")
-# NixOS has its programs only in /run/current-system.
-_SEARCH_PATH = "$PATH:/usr/sbin:/sbin:/usr/bin:/bin:/run/current-system/sw/bin"
-_RUN_SCRIPT = f'PATH={_SEARCH_PATH} /bin/sh -c "$1"; echo >&2 "--status-- $?"'
-_STATUS = re.compile(r"--status-- (\d+)\s*\Z")
 _MAX_FILE_BYTES = 4 << 20
-_READ_SCRIPT = f'f=%s; [ -e "$f" ] || exit 44; [ -f "$f" ] || exit 45; head -c {_MAX_FILE_BYTES} "$f"'
-_MISSING, _NOT_REGULAR = 44, 45
 _TALOS_MISSING = re.compile(r"desc = stat /.*: (?:no such file or directory|not a directory)")
 _TALOS_NOT_REGULAR = "desc = path must be a regular file"
 _SYSTEMD_STATES = {
@@ -44,32 +29,6 @@ _SYSTEMD_STATES = {
     "inactive": ServiceState.STOPPED,
     "failed": ServiceState.FAILED,
 }
-
-
-class _NodeBackend(BaseBackend):
-    """Runs commands in the namespaces of the node's PID 1, where paths and sysctls are the node's own."""
-
-    NAME = "node"
-
-    def __init__(self, probe_pod: Vantage) -> None:
-        super().__init__(probe_pod.name)
-        self._probe_pod = probe_pod
-
-    def run(self, command: str, *args: str, **_ignored: Any) -> CommandResult:
-        command = self.get_command(command, *args)
-        process = self._probe_pod.run((*_ENTER_NODE, "/bin/sh", "-c", _RUN_SCRIPT, "sh", command))
-        # Testinfra would take the exit status 1 of a failed nsenter for "the file does not exist".
-        if (status := _STATUS.search(process.stderr)) is None:
-            raise CannotObserve(f"`{command}`", self._probe_pod.name, _describe_failure(process))
-        return self.result(int(status[1]), command.encode(), process.stdout, process.stderr[: status.start()])
-
-
-class NodeHost(Host):
-    """The testinfra host of a node, reached through a privileged pod that shares the node's PID namespace."""
-
-    def __init__(self, probe_pod: Vantage) -> None:
-        super().__init__(_NodeBackend(probe_pod))
-        self.backend.set_host(self)
 
 
 @dataclass(frozen=True, slots=True)
@@ -92,19 +51,16 @@ class NodeSystem(ABC):
 
     def read_sysctl(self, key: str) -> str | None:
         """Return a kernel parameter with single spaces between its fields, or None if it does not exist."""
-        # As in sysctl.d(5), dots and slashes swap their roles if the first separator is a dot.
-        path = key if re.match(r"[^.]*/", key) else key.translate(str.maketrans("./", "/."))
-        text = self.read_file(f"/proc/sys/{path}")
+        text = self.read_file(_to_sysctl_path(key))
         return None if text is None else " ".join(text.split())
 
     def read_mount(self, path: str) -> dict[str, str | list[str]] | None:
         """Return the "source", "type" and "options" of the topmost mount at a path, or None."""
-        if not (table := self.read_file("/proc/1/mounts")):
-            raise self._build_error("the mounts", "/proc/1/mounts is missing or empty")
-        for line in reversed(table.splitlines()):
+        if not (mounts := self._list_mounts()):
+            raise self._build_error("the mounts", "the mount table is missing or empty")
+        for mount in reversed(mounts):
             source, mount_point, filesystem, options = (
-                re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), field)
-                for field in line.split(" ")[:4]
+                re.sub(r"\\([0-7]{3})", lambda code: chr(int(code[1], 8)), field) for field in mount
             )
             if PurePosixPath(mount_point) == PurePosixPath(path):
                 return {"source": source, "type": filesystem, "options": options.split(",")}
@@ -121,6 +77,10 @@ class NodeSystem(ABC):
         built_in = self.read_file(f"/lib/modules/{self.read_sysctl('kernel.osrelease')}/modules.builtin")
         return module in {PurePosixPath(file).stem.replace("-", "_") for file in (built_in or "").split()}
 
+    @abstractmethod
+    def _list_mounts(self) -> list[Sequence[str]]:
+        """Return the source, mount point, type and options of each mount, escaped as in /proc/mounts."""
+
     def _build_error(self, what: str, reason: str) -> CannotObserve:
         return CannotObserve(what, f"the node {self.name}", reason)
 
@@ -134,32 +94,52 @@ class ShellSystem(NodeSystem):
 
     def has_path(self, path: str) -> bool:
         """See `NodeSystem.has_path`."""
-        return self.host.run("test -e %s", path).rc == 0
+        with hosts.observing(path, self.host) as host:
+            return host.file(path).exists
 
     def read_file(self, path: str) -> str | None:
         """See `NodeSystem.read_file`."""
-        process = self.host.run(_READ_SCRIPT, path)
-        if process.rc == _MISSING:
-            return None
-        if process.rc:
-            reason = "it is not a regular file" if process.rc == _NOT_REGULAR else process.stderr.strip()
-            raise self._build_error(path, reason)
-        if len(process.stdout.encode()) >= _MAX_FILE_BYTES:
-            raise self._build_error(path, f"the file is too large: {_MAX_FILE_BYTES >> 20} MiB or more")
-        return process.stdout
+        with hosts.observing(path, self.host) as host:
+            file = host.file(path)
+            if not file.is_file:
+                if not file.exists:
+                    return None
+                problem = "it is not a regular file"
+            elif file.size < _MAX_FILE_BYTES:
+                return file.content_string
+            else:
+                problem = f"the file is too large: {_MAX_FILE_BYTES >> 20} MiB or more"
+        raise self._build_error(path, problem)
+
+    def read_sysctl(self, key: str) -> str | None:
+        """See `NodeSystem.read_sysctl`."""
+        with hosts.observing(f"the sysctl {key}", self.host) as host:
+            # `sysctl` fails alike for a missing and an unreadable key, and BusyBox reads slashes differently.
+            is_usable = "/" not in key and host.file(_to_sysctl_path(key)).is_file and host.exists("sysctl")
+        # It also prints nothing for a write-only key, whereas reading the file fails.
+        value = node.read_sysctl(self.host, key) if is_usable else ""
+        return " ".join(value.split()) if value else super().read_sysctl(key)
 
     def read_service_state(self, service: str) -> ServiceState | None:
         """See `NodeSystem.read_service_state`."""
         if self.uses_s6:
             return _find_state(node.list_services(self.host, "s6"), service)
-        process = self.host.run("systemctl show --property=LoadState,ActiveState -- %s", service)
-        assignments = (line.partition("=") for line in process.stdout.splitlines())
-        properties = {key: value for key, _, value in assignments}
-        if process.rc or "ActiveState" not in properties:
-            reason = process.stderr.strip() or "systemctl printed no state"
-            raise self._build_error(f"the service {service}", reason)
-        state = _SYSTEMD_STATES.get(properties["ActiveState"], ServiceState.UNKNOWN)
-        return None if state is ServiceState.STOPPED and properties.get("LoadState") == "not-found" else state
+        with hosts.observing(f"the service {service}", self.host) as host:
+            # `is_running` would not tell a starting service from a stopped one.
+            unit = host.service(service)
+            if isinstance(unit, SystemdService):
+                properties = unit.systemd_properties
+                state = _SYSTEMD_STATES.get(properties["ActiveState"], ServiceState.UNKNOWN)
+                is_missing = state is ServiceState.STOPPED and properties.get("LoadState") == "not-found"
+                return None if is_missing else state
+        raise self._build_error(f"the service {service}", "it does not run systemd; set node.services")
+
+    def _list_mounts(self) -> list[Sequence[str]]:
+        with hosts.observing("the mounts", self.host) as host:
+            return [
+                (mount.device, mount.path, mount.filesystem, ",".join(mount.options))
+                for mount in host.mount_point.get_mountpoints()
+            ]
 
 
 @dataclass(frozen=True, slots=True)
@@ -184,10 +164,13 @@ class TalosSystem(NodeSystem):
 
     def read_service_state(self, service: str) -> ServiceState | None:
         """See `NodeSystem.read_service_state`."""
-        host = node.shell_host(self.workstation)
+        host = hosts.shell_host(self.workstation)
         services = node.list_services(host, "talos", node=self.address, talosconfig=self.talosconfig)
         # Talos adds this prefix to the services of system extensions.
         return _find_state(services, service) or _find_state(services, f"ext-{service}")
+
+    def _list_mounts(self) -> list[Sequence[str]]:
+        return [line.split(" ")[:4] for line in (self.read_file("/proc/1/mounts") or "").splitlines()]
 
     def _read(self, path: str) -> Completed | None:
         """Run `talosctl read`. Return None for a missing path, and a failed process for a directory or device."""
@@ -199,6 +182,11 @@ class TalosSystem(NodeSystem):
         if _TALOS_MISSING.search(process.stderr):
             return None
         raise self._build_error(path, _describe_failure(process))
+
+
+def _to_sysctl_path(key: str) -> str:
+    """As in sysctl.d(5), dots and slashes swap their roles if the first separator is a dot."""
+    return "/proc/sys/" + (key if re.match(r"[^.]*/", key) else key.translate(str.maketrans("./", "/.")))
 
 
 def _find_state(services: tuple[NodeService, ...], name: str) -> ServiceState | None:

@@ -1,17 +1,26 @@
 """Readers of a node's operating system, with a real shell and with the errors of Talos' Read API."""
 
 import os
+import re
+import traceback
 from dataclasses import dataclass
 from unittest import mock
 
 import pytest
 
-from clusterspec.probes.nodes.node import shell_host
-from clusterspec.probes.nodes.system import NodeHost, ShellSystem, TalosSystem
+from clusterspec.probes.nodes.hosts import node_host, shell_host
+from clusterspec.probes.nodes.system import ShellSystem, TalosSystem
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
 
-SHELL = ShellSystem("worker", shell_host(LocalVantage("here")))
+
+def create_shell():
+    return ShellSystem("worker", shell_host(LocalVantage("here")))
+
+
+def write_program(file, script):
+    file.write_text(f"#!/bin/sh\n{script}\n")
+    file.chmod(0o755)
 
 
 @dataclass
@@ -33,25 +42,51 @@ def create_talos(files):
 
 def test_shell_metacharacters_in_a_path_are_not_interpreted(tmp_path):
     file = tmp_path / "a b'; echo $(id) %s"
-    assert (SHELL.has_path(str(file)), SHELL.read_file(str(file))) == (False, None)
+    assert (create_shell().has_path(str(file)), create_shell().read_file(str(file))) == (False, None)
     file.write_text("text\n")
-    assert (SHELL.has_path(str(file)), SHELL.read_file(str(file))) == (True, "text\n")
+    assert (create_shell().has_path(str(file)), create_shell().read_file(str(file))) == (True, "text\n")
 
 
 def test_a_directory_and_a_truncated_file_are_not_compared(tmp_path):
     (tmp_path / "large").write_bytes(b"x" * (5 << 20))
     for path, reason in ((tmp_path, "not a regular file"), (tmp_path / "large", "4 MiB or more")):
         with pytest.raises(CannotObserve, match=reason):
-            SHELL.read_file(str(path))
+            create_shell().read_file(str(path))
+
+
+def test_a_failed_read_is_unknown_and_does_not_quote_the_file(tmp_path, monkeypatch):
+    monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
+    write_program(tmp_path / "cat", "echo canary; echo >&2 Input/output error; exit 2")
+    with pytest.raises(CannotObserve) as raised:
+        create_shell().read_file(str(tmp_path / "cat"))
+    assert raised.value.because == "Input/output error"
+    assert "canary" not in "".join(traceback.format_exception(raised.value.with_traceback(None)))
+
+
+@pytest.mark.parametrize("has_sysctl", [True, False])
+def test_a_sysctl_is_read_with_and_without_the_program(monkeypatch, has_sysctl):
+    shell = create_shell()
+    if not has_sysctl:
+        monkeypatch.setattr(shell.host, "exists", lambda _program: False)
+    assert [shell.read_sysctl(key) for key in ("kernel.ostype", "kernel.absent")] == ["Linux", None]
+    assert re.fullmatch(r"\d+ \d+", shell.read_sysctl("net.ipv4.ip_local_port_range"))
+    with pytest.raises(CannotObserve, match="not a regular file"):
+        shell.read_sysctl("net.ipv4")
+
+
+def test_a_mount_is_read_through_a_shell(tmp_path):
+    assert create_shell().read_mount("/proc/")["type"] == "proc"
+    assert create_shell().read_mount(str(tmp_path)) is None
 
 
 def test_service_state_is_read_from_systemd_and_a_bus_error_is_unknown(tmp_path, monkeypatch):
     monkeypatch.setenv("PATH", str(tmp_path), prepend=os.pathsep)
     (tmp_path / "systemctl").touch(0o755)
+    write_program(tmp_path / "realpath", "echo /lib/systemd/systemd")  # testinfra asks what /sbin/init is
 
     def read_state(script):
         (tmp_path / "systemctl").write_text(f"#!/bin/sh\n{script}\n")
-        return SHELL.read_service_state("iscsid")
+        return create_shell().read_service_state("iscsid")
 
     assert read_state("echo LoadState=loaded; echo ActiveState=active") == "running"
     assert read_state("echo LoadState=loaded; echo ActiveState=activating") == "starting"
@@ -69,9 +104,9 @@ def test_service_state_is_read_from_systemd_and_a_bus_error_is_unknown(tmp_path,
     ],
 )
 def test_a_failed_connection_is_not_a_missing_file(error):
-    vantage = mock.Mock(run=lambda _argv: Completed((), 1, "a key", error))
+    vantage = mock.Mock(run=lambda _argv, **_: Completed((), 1, "a key", error))
     for system in (
-        ShellSystem("worker", NodeHost(vantage)),
+        ShellSystem("worker", node_host(vantage)),
         TalosSystem("worker", vantage, "192.0.2.1", None),
     ):
         with pytest.raises(CannotObserve) as raised:

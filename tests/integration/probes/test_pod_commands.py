@@ -2,13 +2,12 @@
 
 import shlex
 from dataclasses import replace
-from pathlib import Path
 
 import pytest
 
-from clusterspec.probes.nodes import node
+from clusterspec.probes.nodes import hosts
 from clusterspec.probes.outcomes import CannotObserve
-from clusterspec.probes.vantage import Completed, ExecVantage, LocalVantage
+from clusterspec.probes.vantage import Completed, ExecVantage
 from clusterspec.target.resources.workload_actions import run_command
 
 FAILING = ("sh", "-c", "printf answer; printf note >&2; exit 3")
@@ -34,8 +33,7 @@ def create_pod(folder, script='exec "$@"'):
 
 
 def run_with_testinfra(pod, argv):
-    host = node.pod_host(LocalVantage("here"), Path("/kubeconfig"), "shop", "web", kubectl=pod.prefix[0])
-    result = host.run(shlex.join(argv))
+    result = hosts.shell_host(pod).run(shlex.join(argv))
     return Completed(argv, result.rc, result.stdout, result.stderr)
 
 

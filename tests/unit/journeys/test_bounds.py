@@ -17,6 +17,7 @@ from clusterspec.probes.products.matrix.api import retry_after
 from clusterspec.steps.certificates.tls import Scan, findings_are_known
 from clusterspec.steps.nodes.nodes import has_only_resolvers_in
 from clusterspec.target.inventory import timeouts
+from tests.unit.probes.blinding.outcomes import END
 
 LIMITED = Refusal(429, "", retry_after=retry_after({"errcode": "M_LIMIT_EXCEEDED", "retry_after_ms": 332000}))
 
@@ -89,7 +90,8 @@ def machine(**outputs):
 
     def run(argv, **_):
         found = [text for word, text in outputs.items() if word in argv[-1]]
-        return SimpleNamespace(returncode=int(not found), stdout="".join(found), stderr="")
+        last_line = f"\n{END} {int(not found)}\n" if END in " ".join(argv) else ""
+        return SimpleNamespace(returncode=int(not found), stdout="".join(found) + last_line, stderr="")
 
     return SimpleNamespace(name="node", run=run)
 

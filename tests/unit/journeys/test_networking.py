@@ -16,7 +16,7 @@ from clusterspec.probes import deadlines
 from clusterspec.probes.network.greeting import Greeting
 from clusterspec.probes.network.metallb import AddressPool
 from clusterspec.probes.nodes import talos
-from clusterspec.probes.nodes.node import ClockOffset, Interface
+from clusterspec.probes.nodes.node import ClockOffset
 from clusterspec.probes.nodes.supervised import ServiceState
 from clusterspec.probes.outcomes import NetworkFailure, Refused, Reset, TimedOut, TlsFailed, Unreachable
 from clusterspec.probes.vantage import Completed
@@ -24,7 +24,7 @@ from clusterspec.probes.web.exposure import Visit
 from clusterspec.probes.web.http import Response
 from clusterspec.probes.web.ingresses import Ingress
 from clusterspec.steps.decisions.cni_is_infrastructure import CNI
-from clusterspec.steps.nodes.kernel import _find_stopped_services, is_inconclusive, list_addresses
+from clusterspec.steps.nodes.kernel import _find_stopped_services, is_inconclusive
 from clusterspec.target.inventory import load
 from clusterspec.target.inventory.errors import LeftOut
 from clusterspec.target.inventory.parts import Paths
@@ -166,15 +166,6 @@ def test_address_ranges_compare_equal_regardless_of_notation() -> None:
     assert ranges("10.0.3.4-10.0.3.7", "10.0.3.8/29") == ranges("10.0.3.4-10.0.3.15")
     assert ranges("10.0.3.4-10.0.3.7") != ranges("10.0.3.4-10.0.3.8")
     assert ranges("fd00::/120", "10.0.3.4/32") == ranges("10.0.3.4/32", "fd00::/120")
-
-
-def test_only_addresses_of_the_node_interface_are_listed() -> None:
-    found = (
-        Interface("lo", ("127.0.0.1", "169.254.116.108")),
-        Interface("eth0", ("10.0.1.1", "10.0.3.1")),
-        Interface("kube-ipvs0", ("10.96.0.1", "10.96.0.10")),
-    )
-    assert list_addresses(found, "eth0", but="10.0.3.1") == ("10.0.1.1",)
 
 
 def test_talos_check_looks_at_the_cri_service_and_not_system_containerd() -> None:

@@ -12,14 +12,13 @@ from tests.unit.probes.servers import WebServer
 
 HERE = LocalVantage("here")
 TALOS = """
---hosts-of-a-registry-- /proc/1/root/etc/cri/conf.d/hosts/quay.io/hosts.toml
 [host."https://registry.example/v2/quay-proxy"]
 capabilities = ["pull", "resolve"]
 override_path = true
 [host."https://quay.io"]
 capabilities = ["pull", "resolve"]
-
---hosts-of-a-registry-- /proc/1/root/etc/containerd/certs.d/images.example/hosts.toml
+"""
+DEBIAN = """
 server = "https://images.example"
 ca = "/etc/upstream.pem"
 [host."https://registry.example/docker-hub-proxy"]
@@ -28,20 +27,15 @@ capabilities = ["pull", "resolve"]
 
 
 def test_mirror_endpoints_are_listed_in_the_order_that_containerd_tries_them() -> None:
-    assert mirrors.parse(TALOS) == (
-        Mirror("images.example", ("https://registry.example/docker-hub-proxy", "https://images.example")),
-        Mirror("quay.io", ("https://registry.example/v2/quay-proxy", "https://quay.io", "https://quay.io")),
+    assert mirrors.parse("quay.io", TALOS) == Mirror(
+        "quay.io", ("https://registry.example/v2/quay-proxy", "https://quay.io", "https://quay.io")
     )
-    assert mirrors.parse(TALOS)[0].hosts == ("registry.example", "images.example")
-
-
-def test_an_empty_configuration_has_no_mirrors() -> None:
-    assert mirrors.parse("") == ()
+    assert mirrors.parse("docker.io", DEBIAN).hosts == ("registry.example", "images.example")
 
 
 def test_invalid_toml_is_an_error() -> None:
     with pytest.raises(ValueError, match="line"):
-        mirrors.parse("--hosts-of-a-registry-- /a/b/hosts.toml\nserver = \n")
+        mirrors.parse("quay.io", "server = \n")
 
 
 def test_repositories_are_listed_from_the_catalogue_of_a_distribution_registry(web: WebServer) -> None:

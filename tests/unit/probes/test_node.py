@@ -10,7 +10,7 @@ from typing import Any, cast
 import pytest
 
 from clusterspec.probes.cluster.kubeapi import Api
-from clusterspec.probes.nodes import node, s6, talos
+from clusterspec.probes.nodes import hosts, node, s6, talos
 from clusterspec.probes.nodes.supervised import NodeService, ServiceState
 from clusterspec.probes.outcomes import CannotObserve
 from clusterspec.probes.vantage import Completed, LocalVantage
@@ -41,11 +41,11 @@ class Recorded:
 @pytest.fixture
 def shell(here: LocalVantage) -> Any:
     """This machine, as a testinfra host."""
-    return node.shell_host(here)
+    return hosts.shell_host(here)
 
 
 def test_interfaces_are_parsed_with_their_addresses_mtu_and_state(recording: Callable[[str], str]) -> None:
-    host = node.shell_host(Recorded(recording("busybox_ip.txt")))
+    host = hosts.shell_host(Recorded(recording("busybox_ip.txt")))
     eth0, eth1, lo = node.list_interfaces(host)
     assert eth0 == node.Interface(
         "eth0", ("10.0.1.2/16", "10.0.3.1/32", "fe80::c44f:35ff:feb5:dc2a/64"), mtu=1500
@@ -116,11 +116,11 @@ def test_service_states_are_parsed_from_s6_output(recording: Callable[[str], str
 
 
 def test_listing_s6_services_fails_on_empty_output_or_a_missing_tool(recording: Callable[[str], str]) -> None:
-    assert len(node.list_services(node.shell_host(Recorded(recording("s6.txt"))), "s6")) == 7
+    assert len(node.list_services(hosts.shell_host(Recorded(recording("s6.txt"))), "s6")) == 7
     with pytest.raises(CannotObserve, match="its init lists none"):
-        node.list_services(node.shell_host(Recorded("")), "s6")
+        node.list_services(hosts.shell_host(Recorded("")), "s6")
     with pytest.raises(CannotObserve, match="s6-svstat is not installed"):
-        node.list_services(node.shell_host(Recorded("s6-svstat is not installed on the node", 1)), "s6")
+        node.list_services(hosts.shell_host(Recorded("s6-svstat is not installed on the node", 1)), "s6")
 
 
 def test_service_states_are_parsed_from_talosctl_output() -> None:
@@ -141,8 +141,8 @@ def test_service_states_are_parsed_from_talosctl_output() -> None:
 
 @pytest.mark.parametrize("text", ["", "rpc error: code = Unavailable", "NODE   SERVICE\n10.0.1.1   apid"])
 def test_unexpected_talosctl_output_is_unknown(text: str) -> None:
-    with pytest.raises(CannotObserve, match=r"the services of 10\.0\.1\.1 from vantage://a recording"):
-        node.list_services(node.shell_host(Recorded(text)), "talos", node="10.0.1.1")
+    with pytest.raises(CannotObserve, match=r"the services of 10\.0\.1\.1 from a recording"):
+        node.list_services(hosts.shell_host(Recorded(text)), "talos", node="10.0.1.1")
 
 
 def test_the_talosctl_services_command_targets_one_node() -> None:

@@ -21,7 +21,7 @@ from clusterspec.probes import kubernetes
 from clusterspec.probes.cluster.kubeobjects import Node
 from clusterspec.probes.network import tcp
 from clusterspec.probes.network.tcp import Connected
-from clusterspec.probes.nodes import node
+from clusterspec.probes.nodes import hosts, node
 from clusterspec.probes.nodes.node import ClockOffset, Interface
 from clusterspec.probes.nodes.supervised import NodeService
 from clusterspec.probes.outcomes import CannotObserve, NetworkFailure, TimedOut, Unreachable
@@ -179,7 +179,7 @@ def _collect_node_services(context: Context) -> Mapping[str, tuple[NodeService, 
         file = printed.capture_to_file("talosconfig", configuration.command)
     if file is None:
         raise LookupError("the inventory has no file for the credential talosconfig")
-    host = node.shell_host(context.vantages["workstation"], timeout=NODE_TIMEOUT_SECONDS)
+    host = hosts.shell_host(context.vantages["workstation"], timeout=NODE_TIMEOUT_SECONDS)
 
     def read_services(name: str) -> tuple[NodeService, ...]:
         with contextlib.suppress(CannotObserve):
@@ -204,7 +204,7 @@ COLLECTORS: Mapping[str, Collector] = {
     "interfaces": lambda context: probe_each_node(
         context,
         lambda name: node.list_interfaces(
-            node.shell_host(context.on_node(name), timeout=NODE_TIMEOUT_SECONDS)
+            hosts.shell_host(context.on_node(name), timeout=NODE_TIMEOUT_SECONDS)
         ),
     ),
     "clocks": lambda context: probe_each_node(context, partial(node.estimate_clock_offset, context.api())),

@@ -22,7 +22,7 @@ from clusterspec.probes.vantage import Completed, LocalVantage
 from tests.unit.probes.servers import Threaded, serving
 
 END = "--end-of-probe--"
-"""The proof of `probes.nodes.node` that a script ran to its end."""
+"""The proof of `probes.nodes.hosts` that a script ran to its end."""
 DRIP = 0.05
 SLOW = 8.0
 """Seconds between two bytes of a slow answer, and until it ends."""

@@ -26,7 +26,7 @@ from clusterspec.probes.gitops.flux import Source
 from clusterspec.probes.gitops.git import Remote
 from clusterspec.probes.network.cilium_mesh import Responder
 from clusterspec.probes.nodes import talos_api
-from clusterspec.probes.nodes.node import shell_host
+from clusterspec.probes.nodes.hosts import shell_host
 from clusterspec.probes.observability.retention import Usage
 from clusterspec.probes.observability.servers import Server
 from clusterspec.probes.observability.traces import Trace

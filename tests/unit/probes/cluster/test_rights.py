@@ -8,7 +8,6 @@ import pytest
 from clusterspec.probes.cluster import rights
 from clusterspec.probes.cluster.kubeapi import Api
 from clusterspec.probes.cluster.rights import APPLY_CONTENT_TYPE, Right
-from clusterspec.probes.nodes.node import pod_host
 from clusterspec.probes.vantage import LocalVantage
 from tests.unit.probes.servers import WebServer
 from tests.unit.target.kubeconfig_files import written
@@ -77,7 +76,7 @@ def test_permissions_of_requests_and_kubectl_are_recorded_until_taken(web: WebSe
     Api(kubeconfig, here, recorded=False).request("GET", "/livez", what="it")
     assert rights.take_recorded_permissions() == {Right("get", "/readyz")}
     assert rights.take_recorded_permissions() == frozenset()
-    pod_host(here, kubeconfig, "probe", "node-probe-1")
+    rights.record_exec_permissions("probe")
     assert {each.without_names({}) for each in rights.take_recorded_permissions()} == {
         "get pods in *",
         "create pods/exec in *",
