@@ -280,7 +280,6 @@ def test_the_builtin_roadmap_names_each_product_for_which_a_lab_has_a_substitute
     # A smaller lab records no roadmap.
     labs = [[], *([name] for name in variants.list_names() if not variants.find_subset([name]))]
     replaced = {part for chosen in labs for part, _ in stand_ins.for_variants(chosen).values()}
-    replaced.add(stand_ins.SAMPLE_REPOSITORY.stands_for)
     lines = roadmap.read(roadmap.BUILTIN_ROADMAP).lines
     parts = {part for line in lines for part in line.parts or ()}
     products = {product.name for line in lines for product in line.products}

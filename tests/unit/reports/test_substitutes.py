@@ -194,3 +194,10 @@ def test_an_attached_run_recognizes_the_lab_and_its_variants(cluster, images, ke
     versions = {f"image {image}": "1" for image in images}
     recorded = run(cluster=cluster, provider="existing", versions=versions, settings=settings)
     assert stand_ins.detect_attached_variants(recorded) == expected
+
+
+def test_a_line_about_the_checkout_of_the_backlog_variant_rests_on_the_sample_repository():
+    repository = Product(stand_ins.SAMPLE_REPOSITORY.stands_for, scenarios=("hook-refuses",))
+    recorded = make_run("hook-refuses", products=(repository,))
+    assert evaluate_line(recorded) == ("holds", "the named product")
+    assert evaluate_line(stand_ins.classify_substitutes(recorded, ["backlog"])) == ("holds", "an imitation")
