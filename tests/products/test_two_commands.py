@@ -276,14 +276,23 @@ def test_command_rebuilds_the_cluster_and_its_plan_cannot_be_reused(owner):
         assert (owner.run("clusterspec", *REBUILD, plan, *more)[0] != 0, owner.runs) == (True, [])
 
 
+def _pytest_command(owner):
+    return (
+        *(
+            "pytest",
+            warm.ROOT / "steps/bootstrap",
+            "-m",
+            "bootstrap",
+            "--target=terraform",
+            "--confirm-target=home",
+        ),
+        *(f"--inventory={owner.folder}/inventory.toml", f"--run-dir={owner.folder}/out"),
+    )
+
+
 def _scenarios(owner):
     """Return the status of `pytest -m bootstrap`, its output, and the verdicts of the scenarios that apply."""
-    options = (
-        "--target=terraform",
-        f"--inventory={owner.folder}/inventory.toml",
-        f"--run-dir={owner.folder}/out",
-    )
-    words = ("pytest", warm.ROOT / "steps/bootstrap", "-m", "bootstrap", *options, "--confirm-target=home")
+    words = _pytest_command(owner)
     plan = owner.plan(*words)
     assert owner.runs == []
     status, said = owner.run(*words, plan)
@@ -304,9 +313,8 @@ def test_a_failed_build_fails_the_scenarios_and_the_suggested_command_resumes(ow
     (owner.site / "fail-before-bootstrap").touch()
     status, said, verdicts = _scenarios(owner)
     (owner.site / "fail-before-bootstrap").unlink()
-    assert (status, verdicts["destroy-leaves-no-trace"] != "pass", owner.runs) == (1, True, ["reset"]), said
-    reported = max((owner.folder / "out").glob("runs/*/evidence/destroy-*/*traceback*")).read_text()
-    status, said = owner.run("clusterspec", *_onward(reported))
+    assert (status, verdicts["destroy-leaves-no-trace"], owner.runs) == (1, "fail", ["reset"]), said
+    status, said = owner.run(*_pytest_command(owner), re.findall(r"--confirm-plan=[0-9a-f]{64}", said)[-1])
     assert (status, owner.runs) == (0, ["reset", "bootstrap"]), said
 
 

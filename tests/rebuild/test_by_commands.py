@@ -268,7 +268,7 @@ def test_a_second_bootstrap_reruns_the_build_command_but_not_the_destroy_command
     owner.edit("[rebuild]", "[rebuild]\nrepeatable = true")
     chosen = provider_for(owner.inventory(), ProviderOptions(rebuild=Consent(NAME, owner.planned().digest)))
     chosen.destroy()
-    assert chosen.build().identity == chosen.build().identity == owner.identity != OLD
+    assert chosen.end_rebuild().identity == chosen.build().identity == owner.identity != OLD
     with pytest.raises(UserError):
         chosen.destroy()
     assert runs(owner) == ["reset", "bootstrap", "bootstrap"]

@@ -39,7 +39,7 @@ def test_dry_run_lists_the_data_to_be_lost_and_the_expected_failures(
         "outside this cluster:\n  PersistentVolumeClaim git/claim-repositories: no backup",
         "NO BACKUP; by agreeing you accept that they are lost:\n  etcd",
         "runs once, by `./enter`\n  `lint` has passed there",
-        "LIKELY TO FAIL after the destroy:\n  bootstrap.sh:16: Deployment nowhere/wiki",
+        "LIKELY TO FAIL:\n  bootstrap.sh:16: Deployment nowhere/wiki",
         "its data sources are read again",
     ):
         assert part in said
