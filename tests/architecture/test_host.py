@@ -23,6 +23,7 @@ EXCEPTIONS = {
     ("tests/products/guest/qemu.py", "qemu-system-x86_64"): "its proof asks for it first",
     ("tests/products/guest/smallest.py", "/mnt/artifacts/artifacts.json"): "it runs in the guest",
     ("tests/products/machine.py", "/lib/systemd/systemd"): "these proofs boot the host's systemd",
+    ("tests/products/test_backlog_keyring.py", "clusterspec"): "the module that `warm.run` starts",
     ("tests/products/test_cgroup_v2.py", "/out"): "it is in the guest",
     ("tests/products/test_cgroup_v2.py", "/seed"): "written for the guest",
     ("tests/products/test_cilium.py", "/lib/modules"): "shows that the host has not changed",

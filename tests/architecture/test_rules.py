@@ -33,7 +33,7 @@ def _sleeps(node: ast.AST) -> bool:
 
 
 def test_only_steps_assert() -> None:
-    has_steps = (*STEPS, "clusterspec/runner/recorder.py")
+    has_steps = (*STEPS, "clusterspec/runner/recorder.py", "clusterspec/runner/fixtures/repository_steps.py")
     suspects = [module for module in modules(mentioning=r"assert\b") if not module.name.startswith(has_steps)]
     assert [module.place(node) for module in suspects for node in module.nodes(ast.Assert)] == []
 
