@@ -193,14 +193,18 @@ def returns_with_foreign_code(
 def party_rejects(
     attempt: LoginAttempt, name: str, what: str, sign_in: SignIn, people: SsoUsers, record: Recorder
 ) -> None:
-    answer = record(f"the answer of {name}", attempt.outcome, attempt.party.internet)
-    with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
-        assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
-        reason = REASONS[what] if attempt.party.application.api.ERRORS else ""
-        assert (answer.session, answer.why) == ("", reason), f"{name}: {answer}"
+    reason = REASONS[what] if attempt.party.application.api.ERRORS else ""
+    _require_rejection(attempt, name, reason, record)
     if not reason:
         # The application's errors are unknown, so only a control shows that the forgery caused the rejection.
         _require_login(attempt.party, people.make(), sign_in, record)
+
+
+def _require_rejection(attempt: LoginAttempt, name: str, reason: str, record: Recorder) -> None:
+    answer = record(f"the answer of {name}", attempt.outcome, attempt.party.internet)
+    with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
+        assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
+        assert (answer.session, answer.why) == ("", reason), f"{name}: {answer}"
 
 
 def _require_login(party: SsoApplication, person: SsoUser, sign_in: SignIn, record: Recorder) -> None:

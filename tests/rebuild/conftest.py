@@ -130,7 +130,7 @@ class Owner:
         self, plan: str, *, resume: bool = False, name: str | None = NAME, grace: float = 900
     ) -> RebuildRun:
         """Do all phases."""
-        consent = Consent(name, plan, resume=resume)
+        consent = Consent(name, plan, resume=resume, inventory=self.inventory_file)
         with start.rebuild(self.inventory(), consent, Collector(self.seen)) as run:
             run.grace = grace
             run.run_phases((*run.destruction, *run.construction))
