@@ -42,6 +42,8 @@ def commit(owner: Owner) -> str:
     return (owner.root / ".git/refs/heads/main").read_text()
 
 
+# The other threads only serve the API and the token, and the child uses them through sockets.
+@pytest.mark.filterwarnings("ignore:This process .* is multi-threaded:DeprecationWarning")
 def test_a_rebuild_that_is_killed_after_every_entry_of_its_journal_is_resumed(owner: Owner) -> None:
     before, kept = owner.identity, owner.state(0).read_bytes()
     plan, kills = owner.planned().digest, 0

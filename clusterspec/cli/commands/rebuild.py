@@ -171,7 +171,8 @@ def _report_rebuilt(run: RebuildRun) -> CommandResult:
     failed = f", but {attempt.end} ({attempt.log})" if attempt and attempt.code != 0 else ""
     test_command = shlex.join(["clusterspec", "run", f"--inventory={run.file}"])
     return CommandResult(
-        f"{name} was rebuilt{failed}. Test it:\n    {test_command}\n{handover.CRON_JOB_NOTE}",
+        f"{name} was rebuilt{failed}. Its identity is {identity}. Test it:\n    {test_command}\n"
+        f"{handover.CRON_JOB_NOTE}",
         {"cluster": name, "destroyed": True, "rebuilt": True, "identity": identity},
         Status.RED if failed else Status.OK,
     )
