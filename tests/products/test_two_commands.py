@@ -277,15 +277,10 @@ def test_command_rebuilds_the_cluster_and_its_plan_cannot_be_reused(owner):
 
 
 def _pytest_command(owner):
+    """The cluster runs no pods, so only one acceptance scenario is selected."""
     return (
-        *(
-            "pytest",
-            warm.ROOT / "steps/bootstrap",
-            "-m",
-            "bootstrap",
-            "--target=terraform",
-            "--confirm-target=home",
-        ),
+        *("pytest", warm.ROOT / "steps", "-m", "bootstrap", "-k", "rebuild_creates or no_node_reports"),
+        *("--target=terraform", "--confirm-target=home"),
         *(f"--inventory={owner.folder}/inventory.toml", f"--run-dir={owner.folder}/out"),
     )
 
@@ -304,7 +299,7 @@ def test_bootstrap_scenarios_rebuild_the_cluster(owner):
     status, said, verdicts = _scenarios(owner)
     assert (status, verdicts, owner.runs) == (
         0,
-        {"destroy-leaves-no-trace": "pass"},
+        {"destroy-leaves-no-trace": "pass", "nodes-without-pressure": "pass"},
         ["reset", "bootstrap"],
     ), said
 
