@@ -10,6 +10,7 @@ from fnmatch import fnmatchcase
 from clusterspec.lab.faults.catalogue import discover
 from clusterspec.lab.faults.placeholders import expand_text
 from tests import shared_lab as labs
+from tests.products import acceptance_faults
 from tests.unit.lab.faults.test_catalogue import TARGET
 
 SCENARIOS = {
@@ -23,14 +24,15 @@ SCENARIOS = {
 def test_faults_after_the_build_fail_the_bootstrap_profile():
     out = labs.REPORTS / "acceptance"
     options = ("-m", "bootstrap", f"--run-dir={out}", *(f"--fault={slug}" for slug in SCENARIOS))
-    argv = (sys.executable, "-m", "pytest", *options)
+    argv = (sys.executable, "-m", "pytest", "-p", acceptance_faults.__name__, *options)
     done = subprocess.run(argv, cwd=labs.ROOT, capture_output=True, text=True, check=False)
     outcome = labs.outcome(done.returncode, done.stdout + done.stderr, out)
     (out / "output.txt").write_text(outcome.said)
     controls = {name: outcome.verdicts.get(name) for name in ("destroy-leaves-no-trace", "sso-admin[Vault]")}
     assert (outcome.code, controls) == (1, dict.fromkeys(controls, "pass")), outcome.end
+    faults = {**discover(), acceptance_faults.MOVED.slug: acceptance_faults.MOVED}
     for slug, name in SCENARIOS.items():
-        fault, causes = discover()[slug], outcome.scenarios[name]["diagnosis"]
+        fault, causes = faults[slug], outcome.scenarios[name]["diagnosis"]
         assert outcome.verdicts[name] == "fail"
         assert any(
             fault.cause in {cause["reason"], cause["slug"]}
