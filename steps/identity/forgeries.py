@@ -193,21 +193,29 @@ def returns_with_foreign_code(
 def party_rejects(
     attempt: LoginAttempt, name: str, what: str, sign_in: SignIn, people: SsoUsers, record: Recorder
 ) -> None:
-    reason = REASONS[what] if attempt.party.application.api.ERRORS else ""
-    _require_rejection(attempt, name, reason, record)
-    if not reason:
-        # The application's errors are unknown, so only a control shows that the forgery caused the rejection.
-        _require_login(attempt.party, people.make(), sign_in, record)
+    answer = _require_rejection(attempt, name, record)
+    with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
+        assert (answer.session, answer.why) == (
+            "",
+            REASONS[what] if attempt.party.application.api.ERRORS else "",
+        ), f"{name}: {answer}"
+    _require_control_login(attempt.party, people, sign_in, record)
 
 
-def _require_rejection(attempt: LoginAttempt, name: str, reason: str, record: Recorder) -> None:
+def _require_rejection(attempt: LoginAttempt, name: str, record: Recorder) -> Refusal:
     answer = record(f"the answer of {name}", attempt.outcome, attempt.party.internet)
     with blaming(INVALID_LOGIN_NOT_REJECTED, attempt.party.ref):
         assert isinstance(answer, Refusal), f"{name} does not reject the login: {answer}"
-        assert (answer.session, answer.why) == ("", reason), f"{name}: {answer}"
+    return answer
 
 
-def _require_login(party: SsoApplication, person: SsoUser, sign_in: SignIn, record: Recorder) -> None:
+def _require_control_login(
+    party: SsoApplication, people: SsoUsers, sign_in: SignIn, record: Recorder
+) -> None:
+    """If the application's errors are unknown, only a control shows that the forgery caused the rejection."""
+    if party.application.api.ERRORS:
+        return
+    person = people.make()
     attempt, expected = sign_in(party, person), SignedIn(party.username_of(person))
     with blaming(LOGIN_NOT_COMPLETED, party.ref):
         outcome = _complete_login(attempt, record)
