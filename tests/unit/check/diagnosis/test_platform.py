@@ -61,10 +61,7 @@ def test_no_vault_cause_is_matched_when_all_vault_servers_time_out(cause: str) -
     assert not discover()[cause].matches(made([silent]))
 
 
-HOSTS = """--hosts-of-a-registry-- /etc/containerd/certs.d/docker.io/hosts.toml
-server = "https://docker.io"
-[host."https://registry.example.org"]
-"""
+HOSTS = '[host."https://registry.example.org"]'
 
 
 @dataclass(frozen=True)
@@ -121,11 +118,16 @@ def test_collecting_the_sealing_key_pair_raises_without_its_files(tmp_path: Path
         secrets.COLLECTORS["pair"](replace(one, inventory=replace(one.inventory, credentials=files)))
 
 
+def _run_on_node_with_mirror(argv, **_):
+    output = {"ls": "docker.io", "cat": HOSTS, "test": ""}[argv[-1].split()[0]]
+    return Completed((), 0, f"{output}\n--end-of-probe-- {int('/cri/' in argv[-1])}\n", "")
+
+
 def test_registry_mirrors_of_other_nodes_are_collected_while_one_node_is_unreachable() -> None:
     def on_node(node: str) -> Any:
         if node == "worker0":
             raise LookupError("no probe pod is ready on worker0")
-        return SimpleNamespace(name=node, run=lambda *_, **__: Completed((), 0, HOSTS, ""))
+        return SimpleNamespace(name=node, run=_run_on_node_with_mirror)
 
     found = cast("Mapping[str, Any]", platform.COLLECTORS["mirrors"](_subject({}, on_node=on_node)))
     assert found["worker0"] == Unavailable("no probe pod is ready on worker0")

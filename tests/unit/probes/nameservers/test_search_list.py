@@ -41,6 +41,8 @@ class Place:
     def run(self, argv, **_how):
         if argv[0] == "cat":
             return Completed(tuple(argv), 0, self.settings, "")
+        if argv[-1].startswith("cat "):  # through testinfra
+            return Completed(tuple(argv), 0, f"{self.settings}\n--end-of-probe-- 0\n", "")
         return Completed(tuple(argv), 0 if self.connects else 1, self.sizes, self.complaint)
 
     def dial(self, host, _port, *, timeout=5.0):
