@@ -149,7 +149,7 @@ def test_only_read_only_scenarios_run_during_the_second_bootstrap(suite: Suite) 
         "steps/conftest.py",
         """
         from tests.collection.fake_target import FakeProvider
-        FakeProvider.capabilities = frozenset({"second-bootstrap"})
+        FakeProvider.capabilities = frozenset({"rebuild", "second-bootstrap"})
         """,
     )
     assert suite.run_alone("-n", "4").ret == 0

@@ -26,6 +26,7 @@ lazy from clusterspec.cli.workflows import application_suite, reference_platform
 lazy from clusterspec.core import text
 lazy from clusterspec.nightly.preflight import additions
 lazy from clusterspec.probes.cluster.kubeapi import Api
+lazy from clusterspec.probes.cluster.labs import OutsideTheLab
 lazy from clusterspec.probes.outcomes import CannotObserve
 lazy from clusterspec.probes.vantage import LocalVantage
 lazy from clusterspec.target import kubeconfig, vantages
@@ -289,7 +290,7 @@ def _write_suite(args: argparse.Namespace, folder: Path, file: Path) -> CommandR
         try:
             draft, text, notes = _draft_new_inventory(args, file)
         except (UserError, CannotObserve) as error:
-            if args.repository or _names_cluster(args) or isinstance(error, Refusal):
+            if args.repository or _names_cluster(args) or isinstance(error, Refusal | OutsideTheLab):
                 raise
             return _write_empty_suite(args, file, contents, error)
     has_no_cluster = is_repository_only and draft is None
