@@ -56,7 +56,7 @@ def resolvers(node: Vantage, name: str, upstream: Iterable[str] | None = None) -
         CannotObserve: the node has no readable resolv.conf.
 
     """
-    with hosts.observing("the resolvers of the node", hosts.shell_host(node)) as host:
+    with hosts.translate_errors("the resolvers of the node", hosts.shell_host(node)) as host:
         servers: list[str] = _SERVER.findall(host.file(_NODE_RESOLV_CONF).content_string)
         if any(map(_is_local, servers)):
             if upstream is None and (file := host.file(_SYSTEMD_UPSTREAM_RESOLV_CONF)).exists:

@@ -81,8 +81,8 @@ def _create_host(backend: _Backend) -> Host:
 
 
 @contextmanager
-def observing(what: str, host: Host) -> Generator[Any]:
-    """Yield a host of this module, untyped like testinfra's modules, and raise their errors as CannotObserve.
+def translate_errors(what: str, host: Host) -> Generator[Any]:
+    """Yield `host`, untyped like testinfra's modules, and raise their errors as CannotObserve about `what`.
 
     testinfra raises AssertionError for a failed command, which would fail the scenario instead of making it unknown.
     Its messages also quote standard output, which may be a file with a key.

@@ -35,7 +35,7 @@ def read_registry_mirrors(node: Vantage, timeout: float = 30.0) -> tuple[Mirror,
 
     `node` must run commands in the node's PID namespace. `timeout` is in seconds.
     """
-    with hosts.observing("the mirrors", hosts.shell_host(node, timeout=timeout)) as host:
+    with hosts.translate_errors("the mirrors", hosts.shell_host(node, timeout=timeout)) as host:
         folders = [folder for folder in _FOLDERS if host.file(folder).is_directory]
         if not (folders or host.file(_NODE_ETC).is_directory):
             raise CannotObserve("the mirrors", node.name, f"the probe pod cannot read {_NODE_ETC}")

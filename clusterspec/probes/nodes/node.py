@@ -63,7 +63,7 @@ class ClockOffset:
 
 def read_ipv4_addresses(host: Host, interface: str) -> tuple[str, ...]:
     """Return an interface's sorted IPv4 addresses, or () if it does not exist. Raises CannotObserve."""
-    with hosts.observing(f"the addresses of {interface}", host) as node:
+    with hosts.translate_errors(f"the addresses of {interface}", host) as node:
         if "lo" not in (names := node.interface.names()):
             raise CannotObserve("the network interfaces", node.backend.hostname, "`ip` lists no loopback")
         addresses = node.interface(interface, family="inet").addresses if interface in names else ()
@@ -72,7 +72,7 @@ def read_ipv4_addresses(host: Host, interface: str) -> tuple[str, ...]:
 
 def read_sysctl(host: Host, key: str) -> str:
     """Return a kernel parameter as `sysctl` prints it. Raises CannotObserve, also if it does not exist."""
-    with hosts.observing(f"the sysctl {key}", host) as machine:
+    with hosts.translate_errors(f"the sysctl {key}", host) as machine:
         return str(machine.sysctl(key))
 
 
@@ -215,7 +215,7 @@ def _v4_first(address: str) -> tuple[int, Any]:
 
 def _run_script(host: Host, what: str, script: str) -> str:
     """Return the output of a script for which testinfra has no module. Raises CannotObserve if it failed."""
-    with hosts.observing(what, host) as machine:
+    with hosts.translate_errors(what, host) as machine:
         process = machine.run(script)
     if process.rc:
         reason = f"{process.stdout}{process.stderr}".strip() or f"exit code {process.rc}"

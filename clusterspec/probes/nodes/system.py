@@ -94,12 +94,12 @@ class ShellSystem(NodeSystem):
 
     def has_path(self, path: str) -> bool:
         """See `NodeSystem.has_path`."""
-        with hosts.observing(path, self.host) as host:
+        with hosts.translate_errors(path, self.host) as host:
             return host.file(path).exists
 
     def read_file(self, path: str) -> str | None:
         """See `NodeSystem.read_file`."""
-        with hosts.observing(path, self.host) as host:
+        with hosts.translate_errors(path, self.host) as host:
             file = host.file(path)
             if not file.is_file:
                 if not file.exists:
@@ -113,7 +113,7 @@ class ShellSystem(NodeSystem):
 
     def read_sysctl(self, key: str) -> str | None:
         """See `NodeSystem.read_sysctl`."""
-        with hosts.observing(f"the sysctl {key}", self.host) as host:
+        with hosts.translate_errors(f"the sysctl {key}", self.host) as host:
             # `sysctl` fails alike for a missing and an unreadable key, and BusyBox reads slashes differently.
             is_usable = "/" not in key and host.file(_to_sysctl_path(key)).is_file and host.exists("sysctl")
         # It also prints nothing for a write-only key, whereas reading the file fails.
@@ -124,7 +124,7 @@ class ShellSystem(NodeSystem):
         """See `NodeSystem.read_service_state`."""
         if self.uses_s6:
             return _find_state(node.list_services(self.host, "s6"), service)
-        with hosts.observing(f"the service {service}", self.host) as host:
+        with hosts.translate_errors(f"the service {service}", self.host) as host:
             # `is_running` would not tell a starting service from a stopped one.
             unit = host.service(service)
             if isinstance(unit, SystemdService):
@@ -135,7 +135,7 @@ class ShellSystem(NodeSystem):
         raise self._build_error(f"the service {service}", "it does not run systemd; set node.services")
 
     def _list_mounts(self) -> list[Sequence[str]]:
-        with hosts.observing("the mounts", self.host) as host:
+        with hosts.translate_errors("the mounts", self.host) as host:
             return [
                 (mount.device, mount.path, mount.filesystem, ",".join(mount.options))
                 for mount in host.mount_point.get_mountpoints()

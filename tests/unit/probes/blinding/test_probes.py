@@ -61,7 +61,7 @@ NOT_CALLED: Mapping[str, tuple[str, str]] = {
     "probes.gitops.git.run": ("returns what git has said, for its caller to read", "test_refusals.py"),
     "probes.web.http.session": ("returns a client that has sent nothing", "test_http.py"),
     "probes.nodes.hosts.node_host": ("returns a host that has run nothing", "test_node_system.py"),
-    "probes.nodes.hosts.observing": ("only translates the errors of its body", "test_node_system.py"),
+    "probes.nodes.hosts.translate_errors": ("only translates the errors of its body", "test_node_system.py"),
     "probes.nodes.hosts.shell_host": ("returns a host that has run nothing", "test_node.py"),
     "probes.observability.deliveries.inbox": (
         "returns a client that has sent nothing",
