@@ -1,8 +1,8 @@
 """Decides which runs have tested the same cluster, and so share one history.
 
 A cluster is known by its identity, not by its name. A run joins all the identities that it lists, which carries a
-history over confirmed rebuilds. A lab and a throwaway cluster are built anew for each run, so their inventory
-identifies them.
+history over confirmed rebuilds. A lab, a throwaway cluster and a pinned cluster with `[rebuild]` are built anew from
+their inventory, so it identifies them too. A nightly run relies on that, because it cannot read the rebuild's journal.
 
 A run without an identity, such as one that could not reach its cluster, belongs to the cluster that the same inventory
 and context led to before. If there was none, it belongs to the next.
@@ -48,4 +48,9 @@ def _list_keys(run: PastRun) -> list[_Key]:
         return [built]
     # A check of one namespace has the usual scenario ids, but says nothing about the other namespaces.
     identities = [("identity", identity, run.namespace) for identity in run.identities]
-    return [built, *identities] if run.provider == "lab" else identities
+    if run.provider == "lab":
+        return [built, *identities]
+    if (checkout := run.settings.get("rebuild.root")) and "cluster.identity" in run.settings:
+        context = run.settings.get("cluster.context", "")
+        return [*identities, ("rebuild", run.cluster, run.target, checkout, context, run.namespace)]
+    return identities

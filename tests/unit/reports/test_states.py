@@ -138,10 +138,21 @@ LAB = {"provider": "lab", "target": "lab"}
 CHECKED = {"kind": CHECK, "target": CHECK, "selection": HEALTH, "cluster": "a-context", "suites": ()}
 
 
+def rebuildable(identity, **settings):
+    """Return the fields of a run whose inventory has `[rebuild]`, and which cannot read the journals."""
+    return {"identity": identity, "settings": {"cluster.identity": identity, "rebuild.root": "/a"} | settings}
+
+
 @pytest.mark.parametrize(
     ("first", "second", "is_shared"),
     [
         ({}, {"target": "other", "cluster": "renamed"}, True),
+        (rebuildable("uid-1"), rebuildable("uid-2"), True),
+        (rebuildable("uid-1"), rebuildable("uid-2") | {"cluster": "staging"}, False),
+        (rebuildable("uid-1"), rebuildable("uid-2") | {"target": "staging"}, False),
+        (rebuildable("uid-1"), rebuildable("uid-2", **{"rebuild.root": "/b"}), False),
+        (rebuildable("uid-1"), rebuildable("uid-2", **{"cluster.context": "staging"}), False),
+        (rebuildable("uid-1"), {"identity": "uid-2", "settings": {"rebuild.root": "/a"}}, False),
         ({}, {"identity": "uid-2"}, False),
         ({}, {"identity": "uid-3", "predecessors": ("uid-2", "uid-1")}, True),
         ({}, {"identity": ""}, True),
