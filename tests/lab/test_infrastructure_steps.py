@@ -136,11 +136,12 @@ def application(kept):
 
 
 @pytest.mark.usefixtures("application")
-@pytest.mark.parametrize("area", CASES)
-def test_infrastructure_steps_pass_and_fail_as_expected(kept, tmp_path, area):
+def test_infrastructure_steps_pass_and_fail_as_expected(kept, tmp_path):
+    """One run has all areas, because its first failure collects evidence about the whole platform."""
     (tmp_path / "inventory.toml").write_text(kept.inventory.read_text())
-    options = ("--profile=disruptive", "--confirm-target=lab") if area == "restarts" else ()
-    written = run_cases(tmp_path, CASES[area], *options, conftest=EXAMPLE_STEPS)
+    cases = {steps: expected for area in CASES.values() for steps, expected in area.items()}
+    options = ("--profile=all", "--confirm-target=lab", "-n", "3")
+    written = run_cases(tmp_path, cases, *options, conftest=EXAMPLE_STEPS)
     assert "PRIVATE KEY" not in written
     assert "/false  Suspended" not in written
 

@@ -22,7 +22,7 @@ def list_changed_files(base):
 def select(files):
     """Return the arguments of each call of make, with the first file that needs it."""
     selected = {}
-    for file in (file for file in files if not file.endswith(".md")):
+    for file in (file for file in files if file in TABLE or not file.endswith(".md")):
         names = [name for start, names in TABLE.items() if file.startswith(start) for name in names]
         if file.startswith("tests/products/") and Path(file).match("test_*.py"):
             names.append(Path(file).stem.removeprefix("test_"))

@@ -80,7 +80,11 @@ def _kubeconfig(kept: Kept, target: Target, token: str) -> Path:
 
 
 def test_without_permissions_every_api_scenario_is_unknown(kept: Kept, blind: Path) -> None:
-    inventory = kept.variant("blind", {"credentials": {"kubeconfig": {"file": str(blind)}}})
+    # A longer wait would only be refused more often.
+    timeouts = {"metrics": "3s", "scraped": "3s"}
+    inventory = kept.variant(
+        "blind", {"credentials": {"kubeconfig": {"file": str(blind)}}, "timeouts": timeouts}
+    )
     outcome = kept.specification("-m", "conformance", only=LOOKS_AT_THE_API, inventory=inventory, workers=6)
     assert len(outcome.verdicts) > 10, outcome.end
     assert set(outcome.verdicts.values()) == {"unknown"}, outcome.end

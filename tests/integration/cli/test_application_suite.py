@@ -1,61 +1,24 @@
 """A suite for one application needs no cluster, and a simple run imports little, from a checkout and from a wheel."""
 
-import json
 import os
 import re
-import subprocess
-from dataclasses import dataclass
-from pathlib import Path
 
 import pytest
 
-from clusterspec.core import paths
 from tests import warm, wheels
-from tests.apiserver.notes_app import NotesApp, reply, serve_notes, serve_notes_with_tls
+from tests.apiserver.notes_app import reply, serve_notes_with_tls
+from tests.integration.cli import application_suite
+from tests.integration.cli.application_suite import REQUEST
 from tests.ports import free_port
 from tests.unit.probes.servers import Authority
 
-REQUEST = 'When the client sends GET to "{extra.app.url}"; Then the response status is 200'
 HEAVY_MODULES = re.compile(
     r"(cryptography|dns|hvac|joserfc|kubernetes|playwright|rich|websocket)\b"
     r"|clusterspec\.(verify\.changes\.|probes\.(products\.gitea|kubernetes)|lab\.(lab|provider|faults\.(injection|kinds))"
     r"|check\.(tracing|health\.(analysis|causes|pods|scenarios|snapshots\.live)|diagnosis\.(causes|chapters|snapshot))"
     r"|bootstrap\.repository\.checking|journeys\.(shared\.any_|steps\.browser_))"
 )
-
-
-@dataclass
-class Suite:
-    folder: Path
-    app: NotesApp
-    environment: dict[str, str]
-    installed_python: Path | None
-
-    def start(self, *words: str, start=warm.run):
-        """Run a module, from the checkout or from the installed wheel."""
-        if self.installed_python is None:
-            return start(words, cwd=self.folder, env=self.environment)
-        command = [self.installed_python, "-m", *words]
-        return subprocess.run(
-            command, cwd=self.folder, env=self.environment, capture_output=True, text=True, check=False
-        )
-
-    def run(self, *words: str) -> tuple[int, str]:
-        process = self.start("clusterspec", *words)
-        return process.returncode, process.stdout + process.stderr
-
-    def write_feature(self, name: str, steps: str, tags: str = "") -> None:
-        lines = ["@conformance", f"Feature: {name}", "  When this fails, nobody finds the notes.", ""]
-        lines += [
-            f"  @id:{name} {tags}",
-            f"  Scenario: {name}",
-            *(f"    {step}" for step in steps.split("; ")),
-        ]
-        (self.folder / f"features/{name}.feature").write_text("\n".join(lines) + "\n")
-
-    def read_verdicts(self) -> dict[str, str]:
-        results = json.loads((self.folder / "reports/out/results.json").read_text())
-        return {scenario["id"]: scenario["verdict"] for scenario in results["scenarios"]}
+empty, suite = application_suite.empty, application_suite.suite  # fixtures
 
 
 @pytest.fixture(scope="module", params=["checkout", "wheel"])
@@ -65,28 +28,6 @@ def installed_python(request, tmp_path_factory):
     folder = tmp_path_factory.mktemp("venv")
     wheels.install(wheels.build(tmp_path_factory.mktemp("dist")), folder)
     return folder / "bin/python"
-
-
-@pytest.fixture
-def empty(tmp_path, installed_python):
-    (tmp_path / "suite").mkdir()
-    environment = os.environ | {
-        "KUBECONFIG": str(tmp_path / "absent"),
-        "XDG_STATE_HOME": str(tmp_path / "state"),
-        "CLUSTERSPEC_CACHE": str(tmp_path / "cache"),
-        "PYTHONPATH": "" if installed_python else str(paths.ROOT),
-        "PYTHONDONTWRITEBYTECODE": "",
-        "TESTER_PASSWORD": "a-long-test-password",
-    }
-    with serve_notes() as app:
-        yield Suite(tmp_path / "suite", app, environment, installed_python)
-
-
-@pytest.fixture
-def suite(empty):
-    assert empty.run("init", empty.app.urls["app"])[0] == 0
-    (empty.folder / "features/app.feature").unlink()
-    return empty
 
 
 def test_a_new_suite_with_a_private_ca_passes_without_further_edits(empty, tmp_path):

@@ -5,11 +5,11 @@ import random
 import pytest
 
 from tests import warm
-from tests.integration.cli import test_application_suite
-from tests.integration.cli.test_application_suite import REQUEST
+from tests.integration.cli import application_suite
+from tests.integration.cli.application_suite import REQUEST
 
-empty, suite = test_application_suite.empty, test_application_suite.suite  # fixtures
-installed_python = test_application_suite.installed_python
+empty, suite = application_suite.empty, application_suite.suite  # fixtures
+installed_python = application_suite.installed_python
 
 HEADER = "import pytest\nfrom pytest_bdd import given, parsers, then\n"
 LOAD_ON_DEMAND = 'pytest_plugins = ["clusterspec.plugin"]\n'

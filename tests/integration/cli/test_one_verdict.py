@@ -6,7 +6,7 @@ import pytest
 
 from tests import warm
 from tests.agreement import COLOURS, assert_agreement
-from tests.integration.cli.test_application_suite import REQUEST, empty, installed_python, suite  # noqa: F401
+from tests.integration.cli.application_suite import REQUEST, empty, installed_python, suite  # noqa: F401
 
 COMMANDS = {"run": ["clusterspec", "run"], "pytest": ["pytest", "-q"], "nightly": ["clusterspec", "nightly"]}
 OTHER_TABLE = 'When the client sends GET to "{extra.zebra.url}"; Then the response status is 200'

@@ -16,3 +16,8 @@ def test_a_file_selects_the_tests_of_all_its_folders_and_a_document_selects_none
         "proof-variants NAME=backups": file,
         "proof-variants NAME=zot": "tests/products/test_zot.py",
     }
+
+
+def test_a_guide_selects_the_test_that_follows_it():
+    guide = "docs/bootstrap/reference-platform.md"
+    assert select([guide]) == {"proof-variants NAME=reference_platform": guide}
