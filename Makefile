@@ -36,10 +36,13 @@ PROOF := -k 'not test_kill.py or two_labs' \
 	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_fault_fails_its_conformance_scenarios
 # It checks the rebuild of the whole specification; after `make run` it would have to rebuild the lab itself.
 REHEARSAL := tests/lab/test_rehearsal.py::test_killed_rebuild_resumes_and_keeps_retained_data
+# With these, CI would exceed its time limit on a slow host. `make proof-lab` runs them.
+LONG_LAB_TESTS := tests/lab/test_attached.py tests/lab/test_history.py tests/lab/test_infrastructure_steps.py \
+	tests/lab/test_kill.py::test_two_labs_do_not_disturb_each_other
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
-.PHONY: artifacts bench bootstrap corpus coverage help image lab-down lab-purge lab-shell lab-up lint lock mutation pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
+.PHONY: artifacts bench bootstrap corpus coverage help image lab-down lab-purge lab-shell lab-up lint lock mutation pictures pin plan proof proof-all proof-builds proof-changed proof-faults proof-lab proof-variants quick quickstart reference report rights run setup setup-image setup-lab setup-minimal setup-test setup-unit test test-all test-elsewhere test-integration test-own
 
 ##@ Everyday
 
@@ -136,13 +139,16 @@ corpus: setup ## replay recorded incidents and healthy clusters; print the resul
 proof-changed: setup ## run the end-to-end tests affected by changes since main, or BASE; DRY=1: only list them
 	@$(RUN) -m tests.proof.changed $(if $(BASE),--base='$(BASE)') $(if $(DRY),--dry-run)
 
-proof: proof-builds proof-faults ## run the short end-to-end tests: proof-builds and proof-faults
+proof: proof-builds proof-faults proof-lab ## run the short end-to-end tests: proof-builds, proof-faults and proof-lab
 
 proof-builds: artifacts ## kill builds and rebuilds, and check what they leave behind; needs no running lab
 	$(RUN) -m pytest $(WITHOUT_LAB)
 
 proof-faults: artifacts ## block the suite's observations and inject selected faults; check the resulting verdicts
-	$(RUN) -m pytest $(PROOF) --deselect $(REHEARSAL)
+	$(RUN) -m pytest $(PROOF) $(addprefix --deselect=,$(REHEARSAL) $(LONG_LAB_TESTS))
+
+proof-lab: artifacts ## test attached runs, the history, the infrastructure steps and a second lab, on the full lab
+	$(RUN) -m pytest $(LONG_LAB_TESTS)
 
 proof-all: artifacts ## inject every fault; check that the right scenarios fail; RESUME=1: only the runs that have not passed
 	CLUSTERSPEC_PROOF=all $(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m pytest -v --durations=0 -p tests.proof.resuming tests/proof

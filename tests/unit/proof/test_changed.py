@@ -6,7 +6,11 @@ from tests.proof.changed import ROOT, TABLE, select
 def test_the_table_names_only_paths_and_tests_that_exist():
     variants = {file.stem.removeprefix("test_") for file in (ROOT / "tests/products").rglob("test_*.py")}
     assert [start for start in TABLE if not (ROOT / start).exists()] == []
-    assert {name for names in TABLE.values() for name in names} - variants == {"proof-all", "proof-builds"}
+    assert {name for names in TABLE.values() for name in names} - variants == {
+        "proof-all",
+        "proof-builds",
+        "proof-lab",
+    }
 
 
 def test_a_file_selects_the_tests_of_all_its_folders_and_a_document_selects_none():
