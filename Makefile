@@ -32,13 +32,11 @@ INTEGRATION_TESTS := tests/apiserver tests/corpus tests/collection tests/archite
 REPOSITORY_CHECKS := -q -m decision --repository=provisioning --no-report
 # A running lab would only take CPU time from these. The killed builds share a lab name, and so one process.
 WITHOUT_LAB := -n 2 --dist loadfile --no-loadscope-reorder -k 'not two_labs' tests/lab/test_kill.py tests/rebuild tests/root
-PROOF := -k 'not test_kill.py or two_labs' \
-	tests/lab tests/proof/test_blinding.py tests/proof/test_matrix.py::test_fault_fails_its_conformance_scenarios
+PROOF := tests/proof/test_blinding.py tests/proof/test_matrix.py::test_fault_fails_its_conformance_scenarios
+# With these, CI would exceed its time limit on a slow host.
+WITH_LAB := -k 'not test_kill.py or two_labs' tests/lab
 # It checks the rebuild of the whole specification; after `make run` it would have to rebuild the lab itself.
 REHEARSAL := tests/lab/test_rehearsal.py::test_killed_rebuild_resumes_and_keeps_retained_data
-# With these, CI would exceed its time limit on a slow host. `make proof-lab` runs them.
-LONG_LAB_TESTS := tests/lab/test_attached.py tests/lab/test_history.py tests/lab/test_infrastructure_steps.py \
-	tests/lab/test_kill.py::test_two_labs_do_not_disturb_each_other
 # The tests start hundreds of processes, each of which would compile the project again.
 unexport PYTHONDONTWRITEBYTECODE
 
@@ -145,10 +143,10 @@ proof-builds: artifacts ## kill builds and rebuilds, and check what they leave b
 	$(RUN) -m pytest $(WITHOUT_LAB)
 
 proof-faults: artifacts ## block the suite's observations and inject selected faults; check the resulting verdicts
-	$(RUN) -m pytest $(PROOF) $(addprefix --deselect=,$(REHEARSAL) $(LONG_LAB_TESTS))
+	$(RUN) -m pytest $(PROOF)
 
-proof-lab: artifacts ## test attached runs, the history, the infrastructure steps and a second lab, on the full lab
-	$(RUN) -m pytest $(LONG_LAB_TESTS)
+proof-lab: artifacts ## test check, verify, the read-only role, the history and the infrastructure steps on the full lab
+	$(RUN) -m pytest $(WITH_LAB) --deselect $(REHEARSAL)
 
 proof-all: artifacts ## inject every fault; check that the right scenarios fail; RESUME=1: only the runs that have not passed
 	CLUSTERSPEC_PROOF=all $(if $(RESUME),CLUSTERSPEC_PROOF_RESUME=1) $(RUN) -m pytest -v --durations=0 -p tests.proof.resuming tests/proof
@@ -161,7 +159,7 @@ test-all: setup-lab test lint test-integration artifacts ## run the linters, the
 	trap '$(RUN) -m clusterspec lab down' EXIT; \
 	$(RUN) -m pytest $(OPTIONS) --keep; \
 	$(FINISHED); \
-	$(RUN) -m pytest $(PROOF)
+	$(RUN) -m pytest $(WITH_LAB) $(PROOF)
 
 ##@ Generated files
 

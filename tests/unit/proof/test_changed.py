@@ -17,6 +17,7 @@ def test_a_file_selects_the_tests_of_all_its_folders_and_a_document_selects_none
     file = "clusterspec/check/health/backups/data.py"
     assert select(["deploy/README.md", file, "tests/products/test_zot.py"]) == {
         "proof-all": file,
+        "proof-lab": file,
         "proof-variants NAME=backups": file,
         "proof-variants NAME=zot": "tests/products/test_zot.py",
     }
